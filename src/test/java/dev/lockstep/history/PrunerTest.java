@@ -106,6 +106,17 @@ final class PrunerTest {
         }
     }
 
+    /// As ramfs, a tmpfs without a limit, and file systems in user space that do not answer the question.
+    @Test
+    void diskThatReportsNoSizeIsNotTakenForFull() throws IOException {
+        change("a", 5);
+        disk.sizeBytes = 0;
+        Pruner pruner = pruner(ALL);
+        pruner.make(0);
+        assertThat(store.old().list()).hasSize(5);
+        assertThat(pruner.isRoomShrinking()).isFalse();
+    }
+
     private void delete(String name, int last) throws IOException {
         edited.delete(name, nextMillis());
         store.keepHistory(Edited.digest(text(name, last)), Edited.bytes(text(name, last)));
