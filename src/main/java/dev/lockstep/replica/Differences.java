@@ -64,6 +64,7 @@ final class Differences {
         return record != null
                 && record.intent().isEmpty()
                 && record.revision().equals(entry.revision())
+                && record.content().equals(entry.content())
                 && record.attributes().equals(entry.attributes())
                 && record.spot().name().equals(entry.name())
                 && record.spot().directory().equals(directory);

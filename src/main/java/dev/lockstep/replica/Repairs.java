@@ -5,7 +5,6 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.model.Revision;
 import dev.lockstep.scan.DeletionGuard;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Scans;
@@ -43,14 +42,14 @@ public final class Repairs {
         this.loop = loop;
     }
 
-    /// Restores a file that the disk has damaged. The damaged content is recorded as an old revision: it is no
-    /// edit, and the next plan replaces it.
+    /// Restores a file that the disk has damaged. The damaged content is recorded as its base: it is no
+    /// edit, and the next plan replaces it. The revision stays, so that an edit before that is no conflict.
     ///
     /// @param now the damaged content
     public void replaceDamaged(IndexRecord record, Content.File now) {
         loop.execute(() -> {
             if (record.equals(index.record(record.inode()))) {
-                index.put(record.holding(now, Revision.NONE));
+                index.put(record.holding(now, record.revision()));
                 backlog.recorded(record.inode());
                 backlog.dirty().entries().add(record.id());
             }
