@@ -154,6 +154,7 @@ function reading() {
 // ---- the table ------------------------------------------------------------------------------------------------------
 
 const known = value => (value === null || value === undefined ? '–' : count(value));
+const build = ({ version, commit }) => (commit ? `${version} (${commit})` : version);
 
 function detail(node) {
     const facts = [
@@ -198,7 +199,7 @@ function disk({ diskBytes, freeBytes }) {
 
 function row(node) {
     const isOpen = chosen === node.node;
-    const { version } = state.cluster;
+    const own = build(state.cluster);
     return html`<tr class=${isOpen ? 'opened' : ''}>
             <td>
                 <a
@@ -221,7 +222,7 @@ function row(node) {
             </td>
             <td>${disk(node)}</td>
             <td>
-                ${node.version ?? '–'}${node.version && node.version !== version ? html` <span class="tag">${state.cluster.node} has ${version}</span>` : nothing}
+                ${node.version ?? '–'}${node.commit ? html`<small>${node.commit}</small>` : nothing}${node.version && build(node) !== own ? html` <span class="tag">${state.cluster.node} has ${own}</span>` : nothing}
             </td>
             <td>${!node.answers ? '–' : node.watching === 'all' ? 'all directories' : 'some directories'}</td>
             <td class="n">${node.answers && node.started ? span(now() - node.started) : '–'}</td>

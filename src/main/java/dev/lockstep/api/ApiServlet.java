@@ -1,11 +1,14 @@
 package dev.lockstep.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.node.Node;
+import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.overview.EventStream;
+import dev.lockstep.overview.MemberBuild;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -216,7 +219,7 @@ final class ApiServlet extends HttpServlet {
         all.put("/v1/events", reading(this::events));
         all.put("/v1/access", showing(request -> Map.of("access", credentials())));
         all.put("/v1/cluster", showing(request -> guests.seen(request, overview.view())));
-        all.put("/v1/status", showing(request -> guests.seen(request, node.status())));
+        all.put("/v1/status", showing(request -> guests.seen(request, status())));
         all.put("/v1/tree", showing(request -> node.checks().folders().here()));
         all.put(
                 "/v1/conflicts",
@@ -335,21 +338,34 @@ final class ApiServlet extends HttpServlet {
                 .toList();
     }
 
-    private List<Map<String, Object>> members() {
-        List<Map<String, Object>> shown = new ArrayList<>();
+    private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds) {}
+
+    private Status status() {
+        return new Status(
+                node.status(),
+                node.members().all().stream()
+                        .map(member -> overview.build(member.node()))
+                        .toList());
+    }
+
+    private List<Map<String, @Nullable Object>> members() {
+        List<Map<String, @Nullable Object>> shown = new ArrayList<>();
         node.members().list().forEach(member -> shown.add(shown(member, true)));
         node.members().learners().forEach(member -> shown.add(shown(member, false)));
         return shown;
     }
 
-    private Map<String, Object> shown(Member member, boolean votes) {
-        Map<String, Object> shown = new LinkedHashMap<>();
+    private Map<String, @Nullable Object> shown(Member member, boolean votes) {
+        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         shown.put("node", member.node().value());
         shown.put("store", member.store().value());
         shown.put("address", member.address().toString());
         shown.put("votes", votes);
         shown.put("witness", node.members().witness().equals(Optional.of(member.node())));
         shown.put("reader", node.members().isReader(member.node()));
+        MemberBuild build = overview.build(member.node());
+        shown.put("version", build.version());
+        shown.put("commit", build.commit());
         return shown;
     }
 

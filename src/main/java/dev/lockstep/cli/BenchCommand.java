@@ -86,7 +86,7 @@ final class BenchCommand implements Callable<Integer> {
         Path sources = Files.createDirectory(home.resolve("sources"));
         System.out.printf(
                 "Lockstep %s, three nodes on one machine: %d processors, %s%n%n",
-                Build.VERSION,
+                Build.TEXT,
                 Runtime.getRuntime().availableProcessors(),
                 Files.getFileStore(home).type());
         if (!cluster.start()) {

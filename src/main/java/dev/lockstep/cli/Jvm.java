@@ -25,9 +25,9 @@ enum Jvm {
         return command(cache == null ? List.of() : List.of("-XX:AOTCache=" + cache));
     }
 
-    /// Like [#command], but the process creates the cache.
+    /// Like [#command], but the process creates the cache. `train.sh` gives it its name once it is whole.
     List<String> training() {
-        return command(List.of("-XX:AOTCacheOutput=" + directory().resolve(name + ".aot")));
+        return command(List.of("-XX:AOTCacheOutput=" + directory().resolve(name + ".aot.new")));
     }
 
     private List<String> command(List<String> cache) {

@@ -1,9 +1,13 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.model.Build;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.periodic.Defect;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.StateDirectory;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,6 +16,7 @@ import java.util.Optional;
 /// state directory, so that commands can show it.
 final class LastWords {
     private static final String FILE = "ended";
+    private static final String DEFECT_FILE = "defect";
 
     private LastWords() {}
 
@@ -23,6 +28,22 @@ final class LastWords {
             new DurableFiles().write(state.resolve(FILE), Bytes.utf8(String.valueOf(cause.getMessage())));
         } catch (IOException unwritable) {
             // The log has the reason, too.
+        }
+    }
+
+    /// Stores the stack trace of a programming error. It stays after the next start, for the report.
+    ///
+    /// @return one line that names the error and the file; followed by the trace if that cannot be stored
+    static String keepDefect(Path state, Throwable defect) {
+        StringWriter trace = new StringWriter().append("lockstep " + Build.TEXT + "\n");
+        defect.printStackTrace(new PrintWriter(trace));
+        String line = (defect instanceof Defect ? String.valueOf(defect.getMessage()) : "a defect: " + defect)
+                .replace('\n', ' ');
+        try {
+            new DurableFiles().write(state.resolve(DEFECT_FILE), Bytes.utf8(trace.toString()));
+            return line + "; please report it, with the file " + state.resolve(DEFECT_FILE);
+        } catch (IOException unwritable) {
+            return line + "; please report it, with these lines:\n" + trace;
         }
     }
 

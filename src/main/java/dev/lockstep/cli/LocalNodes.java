@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
 /// The nodes of a cluster on this machine, one process each, with adjacent folders. Nodes are numbered from 1. Any
 /// thread may call [#stop()], only one the other methods.
 final class LocalNodes {
-    private static final long READY_SECONDS = 60;
+    /// Without their ahead-of-time cache, three nodes take a minute on a very busy machine.
+    private static final long READY_SECONDS = 300;
+
     private static final long STOP_SECONDS = 10;
     private static final int LOG_LINES_SHOWN = 5;
 

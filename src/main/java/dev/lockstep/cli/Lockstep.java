@@ -69,7 +69,7 @@ public final class Lockstep {
     private Lockstep() {}
 
     static String version() {
-        return "lockstep " + Build.VERSION;
+        return "lockstep " + Build.TEXT;
     }
 
     static final class Version implements CommandLine.IVersionProvider {

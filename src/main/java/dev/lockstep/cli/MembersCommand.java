@@ -28,6 +28,10 @@ final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
+            if (isJson) {
+                // The node then asks the members for their builds.
+                var _ = client.get("/v1/cluster");
+            }
             ApiClient.Answer response = client.get("/v1/members");
             if (isJson) {
                 System.out.println(response.body());

@@ -106,15 +106,12 @@ final class NodeRun {
         LogFormat.tell(line);
     }
 
-    /// The node can no longer guarantee its data, so the process ends at once.
-    static void fail(NodeConfig config, Throwable cause) {
+    /// The node can no longer guarantee its data, so the process ends at once, with one line: a second
+    /// thread that fails meanwhile waits here for that.
+    static synchronized void fail(NodeConfig config, Throwable cause) {
         LastWords.keep(config.state(), cause);
-        int code =
-                ended(cause, "the node cannot go on: " + (cause instanceof IOException ? cause.getMessage() : cause));
-        if (!(cause instanceof IOException)) {
-            cause.printStackTrace();
-        }
-        Runtime.getRuntime().halt(code);
+        String why = cause instanceof IOException ? cause.getMessage() : LastWords.keepDefect(config.state(), cause);
+        Runtime.getRuntime().halt(ended(cause, "the node cannot go on: " + why));
     }
 
     /// Prints why the node is not running, and how to start it if nothing restarts it.

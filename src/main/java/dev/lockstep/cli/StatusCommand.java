@@ -36,12 +36,14 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
+        // First, because the node then asks the members for their builds.
+        ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         System.out.println(response.body());
         if (response.statusCode() != HTTP_OK) {
             return ExitCode.FAILED;
         }
-        return isCheck ? ExitCode.of(ApiClient.parse(client.get("/v1/cluster"))) : ExitCode.OK;
+        return isCheck ? ExitCode.of(ApiClient.parse(cluster)) : ExitCode.OK;
     }
 
     private int printText(List<ApiClient> clients) throws IOException {

@@ -1,6 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.model.Build;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class StatusText {
                 .forEach(node ->
                         rows.add(head.stream().map(column -> cell(node, column)).toList()));
         appendTable(text, rows);
+        appendBuilds(text, cluster.path("nodes"));
         statuses.forEach((node, status) -> appendTroubles(text, node, status));
         return text.toString();
     }
@@ -114,6 +117,23 @@ final class StatusText {
             line.append(word).append(' ');
         }
         text.append(line.toString().stripTrailing()).append('\n');
+    }
+
+    /// Only while the members run different builds.
+    private static void appendBuilds(StringBuilder text, JsonNode nodes) {
+        Map<String, List<String>> runners = new LinkedHashMap<>();
+        for (JsonNode node : nodes) {
+            if (node.path("version").isString()) {
+                String commit = node.path("commit").isString() ? text(node, "commit") : "";
+                runners.computeIfAbsent(Build.text(text(node, "version"), commit), _ -> new ArrayList<>())
+                        .add(text(node, "node"));
+            }
+        }
+        if (runners.size() > 1) {
+            List<String> parts = new ArrayList<>();
+            runners.forEach((build, names) -> parts.add(build + " on " + String.join(", ", names)));
+            text.append("Builds differ: ").append(String.join("; ", parts)).append('\n');
+        }
     }
 
     private static void appendTroubles(StringBuilder text, String node, JsonNode status) {

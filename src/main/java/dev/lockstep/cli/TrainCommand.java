@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(name = "train", hidden = true, description = "Exercise a small cluster, for the JVM's ahead-of-time cache.")
 final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
-    private static final Duration ARRIVAL_MAX = Duration.ofSeconds(30);
+    private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);
 
     @Option(names = "--edits", description = "How many (default: ${DEFAULT-VALUE}).")
     private int edits = 600;
@@ -167,7 +167,7 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private static Node start(NodeConfig config) throws StartRefused, IOException, InterruptedException {
-        return Node.start(config, line -> {}, defect -> Runtime.getRuntime().halt(ExitCode.FAILED));
+        return Node.start(config, line -> {}, cause -> NodeRun.fail(config, cause));
     }
 
     /// Creates, edits, renames or deletes a file, on alternating nodes.

@@ -174,7 +174,7 @@ public final class JoinAnswers implements PeerCalls.Service {
     private void requireReading(Member newcomer, int format) throws Refused {
         if (Math.max(1, format) < members.formats().required()) {
             throw new Refused(newcomer.node() + " has a version of Lockstep that cannot read the log of this cluster:"
-                    + " install " + Build.VERSION + " there");
+                    + " install " + Build.TEXT + " there");
         }
     }
 
@@ -207,7 +207,7 @@ public final class JoinAnswers implements PeerCalls.Service {
             if (standing == Standing.READER) {
                 return Bytes.EMPTY;
             }
-            throw new Refused(newcomer.node() + " is a reader and never votes: install " + Build.VERSION + " there");
+            throw new Refused(newcomer.node() + " is a reader and never votes: install " + Build.TEXT + " there");
         }
         if (standing == Standing.READER) {
             requireRoomForReader();

@@ -10,18 +10,15 @@ import org.slf4j.LoggerFactory;
 
 /// Restores a folder's marker and its directories for staged and historic files, for example after a user has
 /// emptied the folder, or copied another node's over it with its attributes. If another directory has taken the
-/// folder's path, nothing is written. Checks regularly on
-/// its own thread once started.
-public final class MarkerKeeper implements AutoCloseable {
-    private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+/// folder's path, nothing is written. Used by one thread at a time.
+public final class MarkerKeeper {
+    public static final Duration CHECK_EVERY = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(MarkerKeeper.class);
 
     private final FolderMarker marker;
     private final FolderRoot folder;
     private final FolderRoot state;
     private final List<RelativePath> directories;
-    private final Thread thread = Thread.ofVirtual().name("marker").unstarted(this::run);
     private boolean isWarned;
 
     /// @param state       the state directory, or `folder` if that is on another file system
@@ -33,22 +30,8 @@ public final class MarkerKeeper implements AutoCloseable {
         this.directories = directories;
     }
 
-    public void start() {
-        thread.start();
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(CHECK_EVERY);
-                tryToRestore();
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void tryToRestore() {
+    /// As [#restore()], but a failure is logged, once until it succeeds again.
+    public void tryToRestore() {
         try {
             restore();
             isWarned = false;
@@ -87,18 +70,5 @@ public final class MarkerKeeper implements AutoCloseable {
             }
         }
         return marker.isOn(folder);
-    }
-
-    @Override
-    public void close() {
-        if (thread.getState() == Thread.State.NEW) {
-            return;
-        }
-        thread.interrupt();
-        try {
-            thread.join(CLOSE_WAIT);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

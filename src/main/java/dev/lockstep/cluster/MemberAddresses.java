@@ -8,6 +8,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.state.CheckedFile;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.InvalidConfiguration;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,7 +28,7 @@ import java.util.function.Supplier;
 /// Keeps the [AddressBook] up to date. When a node starts, it sends its address to every member until each has
 /// confirmed it, and receives the addresses of the others. So a member can change its address or port by a
 /// restart. A node that was removed while it was away learns that in the same way. Thread-safe.
-public final class MemberAddresses implements AutoCloseable {
+public final class MemberAddresses {
     public static final String EXCHANGE = "cluster.addresses";
     private static final String FILE = "addresses";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
@@ -38,7 +40,10 @@ public final class MemberAddresses implements AutoCloseable {
     private final AddressBook book = new AddressBook();
     private final DurableFiles files;
     private final Path state;
-    private Thread sending = Thread.ofVirtual().unstarted(() -> {});
+
+    // Used only by the loop of [#announce].
+    private final Map<NodeId, Bytes> sent = new HashMap<>();
+    private int rounds;
 
     private MemberAddresses(DurableFiles files, Path state) {
         this.files = files;
@@ -121,43 +126,39 @@ public final class MemberAddresses implements AutoCloseable {
         }
     }
 
-    /// Starts sending this node's address to the other members, as soon as each can be reached and then at
-    /// intervals.
+    /// Enters this node's address into the book.
     ///
     /// @param start   number of this start of the store
     /// @param told    the members to send it to
     /// @param removed called if the cluster has removed this node
-    public void announce(
+    /// @return the loop that sends the address, as soon as each member can be reached and then at intervals
+    public Periodic.Round announce(
             Member self, long start, Supplier<List<NodeId>> told, PeerQuestions questions, Consumer<Throwable> removed)
             throws IOException {
         if (book.put(self.store(), new AddressBook.Line(self.address(), start * START))) {
             write();
         }
-        sending = Thread.ofVirtual().name("addresses").start(() -> {
+        return () -> {
             try {
-                announce(self.node(), told, questions);
+                sendToAll(self.node(), told.get(), questions);
+                return Optional.of(RETRY);
             } catch (RemovedFromCluster gone) {
                 removed.accept(gone);
-            } catch (InterruptedException stopping) {
-                Thread.currentThread().interrupt();
+                return Optional.empty();
             }
-        });
+        };
     }
 
-    private void announce(NodeId self, Supplier<List<NodeId>> told, PeerQuestions questions)
+    private void sendToAll(NodeId self, List<NodeId> told, PeerQuestions questions)
             throws RemovedFromCluster, InterruptedException {
-        Map<NodeId, Bytes> sent = new HashMap<>();
-        for (int round = 1; ; round++) {
-            if (round % REPEAT_ROUNDS == 0) {
-                sent.clear();
+        if (++rounds % REPEAT_ROUNDS == 0) {
+            sent.clear();
+        }
+        Bytes now = all();
+        for (NodeId member : told) {
+            if (!sent.getOrDefault(member, Bytes.EMPTY).equals(now) && send(self, member, questions, now)) {
+                sent.put(member, now);
             }
-            Bytes now = all();
-            for (NodeId member : told.get()) {
-                if (!sent.getOrDefault(member, Bytes.EMPTY).equals(now) && send(self, member, questions, now)) {
-                    sent.put(member, now);
-                }
-            }
-            Thread.sleep(RETRY);
         }
     }
 
@@ -186,10 +187,5 @@ public final class MemberAddresses implements AutoCloseable {
         } catch (IOException unknown) {
             return false;
         }
-    }
-
-    @Override
-    public void close() {
-        sending.interrupt();
     }
 }

@@ -13,11 +13,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Adds an admitted node to the member list: first as a learner, which receives every entry, then as a voter once
-/// its folder is complete, unless it is a reader. Resumes after a restart. Has its own thread.
-public final class Promotion implements AutoCloseable {
+/// its folder is complete, unless it is a reader. Resumes after a restart. One thread runs the rounds.
+public final class Promotion {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
     private static final Duration RETRY = Duration.ofMillis(100);
 
@@ -28,7 +29,6 @@ public final class Promotion implements AutoCloseable {
     private final List<Target> known;
     private final Newcomer folder;
     private final Consumer<String> tell;
-    private final Thread thread = Thread.ofVirtual().name("promotion").unstarted(this::run);
     private String lastTold = "";
     private volatile boolean hasJoined;
 
@@ -59,34 +59,30 @@ public final class Promotion implements AutoCloseable {
         this.tell = tell;
     }
 
-    public void start() {
-        thread.start();
-    }
-
     /// Whether this node is a voter, or a learner whose folder has been complete since this start.
     public boolean hasJoined() {
         return hasJoined || isIn(consensus.members().voters());
     }
 
-    private void run() {
-        try {
-
-            for (MemberList now = consensus.members(); !isIn(now.voters()); now = consensus.members()) {
-                // Until the log has a member list, this node sees itself as the only member.
-                if (now.logIndex() < 0 || !isIn(now.learners())) {
-                    ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER);
-                } else if (!hasJoined) {
-                    hasJoined = folder.hasPlacedAll() && joined();
-                } else if (duty.isReader()) {
-                    return;
-                } else {
-                    ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE);
-                }
-                Thread.sleep(RETRY);
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
+    /// Takes the next step towards the node's place in the member list.
+    ///
+    /// @return the pause before the next round; empty once the node has that place
+    public Optional<Duration> round() throws InterruptedException {
+        MemberList now = consensus.members();
+        if (isIn(now.voters())) {
+            return Optional.empty();
         }
+        // Until the log has a member list, this node sees itself as the only member.
+        if (now.logIndex() < 0 || !isIn(now.learners())) {
+            ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER);
+        } else if (!hasJoined) {
+            hasJoined = folder.hasPlacedAll() && joined();
+        } else if (duty.isReader()) {
+            return Optional.empty();
+        } else {
+            ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE);
+        }
+        return Optional.of(RETRY);
     }
 
     private boolean joined() {
@@ -125,10 +121,5 @@ public final class Promotion implements AutoCloseable {
             lastTold = line;
             tell.accept(line);
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

@@ -287,7 +287,7 @@ public final class ContentStore {
         try (FileHandle file = state.createExclusive(part, 0600)) {
             file.write(content.buffer(), 0);
         }
-        FailPoint.reach("history.written");
+        FailPoint.HISTORY_WRITTEN.reach();
         state.rename(part, state, files.historyPath(digest), RenameMode.REPLACE);
     }
 

@@ -166,13 +166,13 @@ public final class Receiver implements AutoCloseable {
         for (Receiver one : all) {
             one.file.datasync();
         }
-        FailPoint.reach("receiving.synced");
+        FailPoint.RECEIVING_SYNCED.reach();
         for (Receiver one : all) {
             one.state.rename(one.part, one.state, one.named(), RenameMode.REPLACE);
         }
         Receiver any = all.getFirst();
         any.state.fsyncDirectory(any.named().parent());
-        FailPoint.reach("receiving.named");
+        FailPoint.RECEIVING_NAMED.reach();
         for (Receiver one : all) {
             one.isFinished = true;
             if (one.received >= Beginnings.BYTES_MIN) {

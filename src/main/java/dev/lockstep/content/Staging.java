@@ -169,7 +169,7 @@ public final class Staging {
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
             part.root().rename(part.path(), at.root(), at.path(), RenameMode.REPLACE);
-            FailPoint.pass("staging.named");
+            FailPoint.STAGING_NAMED.pass();
         }
         if (!isBeside && inline == null) {
             contents.wasCopied(file.digest());
@@ -231,7 +231,7 @@ public final class Staging {
             Stamp given = owners.give(entry.attributes(), made, like, target);
             target.setMtime(entry.attributes().mtimeNanos());
             isWritten = true;
-            FailPoint.pass("staging.written");
+            FailPoint.STAGING_WRITTEN.pass();
             return "".equals(given.lists()) ? target.stamp().having("") : target.stampWithLists();
         } finally {
             if (!isWritten) {

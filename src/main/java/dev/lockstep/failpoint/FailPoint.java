@@ -1,6 +1,7 @@
 package dev.lockstep.failpoint;
 
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -9,28 +10,67 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Fail points, configured at the start by `-Dlockstep.failpoints=place=action,...`:
+/// The fail points. `-Dlockstep.failpoints=staging.written=panic,...` gives them actions at the start:
 ///
-/// | action | effect when the place is reached |
+/// | action | effect when the point is reached |
 /// |---|---|
 /// | `panic` | the process ends at once, as by SIGKILL |
 /// | `panic:N` | the same, but at the N-th time |
 /// | `sleep:N` | the thread waits for N milliseconds, each time |
-/// | `error` | an `IOException`, each time, if the place can throw one |
+/// | `error` | an `IOException`, each time, if the point can throw one |
+/// | `defect` | an `IllegalStateException`, each time |
 ///
-/// Thread-safe.
-public final class FailPoint {
+/// `CrashIT` kills a node at every one of them. Thread-safe.
+public enum FailPoint {
+    INCARNATION_COUNTED,
+    RUN_RECORDED,
+
+    EVENT_HINTED,
+    SCANNING_READ,
+    PROPOSING_PLANNED,
+    PROPOSING_RECORDED,
+    LOG_ENTERING,
+    CATALOG_APPLIED,
+    COMMIT_TAKEN,
+    DECIDING_RECORDED,
+
+    RECEIVING_SYNCED,
+    RECEIVING_NAMED,
+    STAGING_WRITTEN,
+    STAGING_NAMED,
+    HISTORY_WRITTEN,
+
+    PLACING_CREATED,
+    PLACING_DIRECTORY,
+    PLACING_EXCHANGED,
+    PLACING_RECORDED,
+    PLACING_APPENDED,
+    PLACING_MOVED,
+    PLACING_REMOVED,
+    PLACING_DELETED,
+
+    SYNC_WRITTEN,
+    SYNC_DONE,
+    SYNC_RECORDED,
+
+    SNAPSHOT_WRITTEN,
+    SNAPSHOT_SYNCED,
+    SNAPSHOT_SUMMED,
+    SNAPSHOT_NAMED,
+    INSTALL_VERIFIED,
+    INSTALL_DONE,
+
+    PERIODIC_ROUND;
+
     /// The exit status that a shell reports after SIGKILL.
     private static final int KILLED = 137;
 
-    private static final Map<String, Action> ACTIONS = actions(System.getProperty("lockstep.failpoints", ""));
+    private static final Map<FailPoint, Action> ACTIONS = actions(System.getProperty("lockstep.failpoints", ""));
 
-    private static volatile @Nullable Consumer<String> observer;
+    private static volatile @Nullable Consumer<FailPoint> observer;
 
-    private FailPoint() {}
-
-    /// @param all receives each place that a thread reaches, on that thread; null to end this
-    public static void observe(@Nullable Consumer<String> all) {
+    /// @param all receives each point that a thread reaches, on that thread; null to end this
+    public static void observe(@Nullable Consumer<FailPoint> all) {
         observer = all;
     }
 
@@ -40,13 +80,17 @@ public final class FailPoint {
         record Sleep(long millis) implements Action {}
 
         record Fail() implements Action {}
+
+        record Throw() implements Action {}
     }
 
-    private static Map<String, Action> actions(String text) {
+    private static Map<FailPoint, Action> actions(String text) {
         return Stream.of(text.split(",", -1))
                 .filter(part -> !part.isBlank())
                 .map(part -> part.split("=", 2))
-                .collect(Collectors.toUnmodifiableMap(words -> words[0], words -> action(words[words.length - 1])));
+                .collect(Collectors.toUnmodifiableMap(
+                        words -> valueOf(words[0].replace('.', '_').toUpperCase(Locale.ROOT)),
+                        words -> action(words[words.length - 1])));
     }
 
     private static Action action(String text) {
@@ -56,30 +100,31 @@ public final class FailPoint {
             case "panic" -> new Action.Panic(number, new AtomicInteger());
             case "sleep" -> new Action.Sleep(number);
             case "error" -> new Action.Fail();
+            case "defect" -> new Action.Throw();
             default -> throw new IllegalArgumentException("unknown action of a fail point: " + text);
         };
     }
 
-    /// Marks a place that can throw.
-    public static void reach(String place) throws IOException {
-        if (act(place)) {
-            throw new IOException("fail point " + place);
+    /// Marks a point that can throw.
+    public void reach() throws IOException {
+        if (act()) {
+            throw new IOException("fail point " + this);
         }
     }
 
-    /// Marks a place that cannot throw: `error` has no effect there.
-    public static void pass(String place) {
-        boolean _ = act(place);
+    /// Marks a point that cannot throw: `error` has no effect there.
+    public void pass() {
+        boolean _ = act();
     }
 
     /// @return whether to throw
-    private static boolean act(String place) {
-        Consumer<String> all = observer;
+    private boolean act() {
+        Consumer<FailPoint> all = observer;
         if (all != null) {
-            all.accept(place);
+            all.accept(this);
         }
         return !ACTIONS.isEmpty()
-                && switch (ACTIONS.get(place)) {
+                && switch (ACTIONS.get(this)) {
                     case null -> false;
                     case Action.Panic(int time, AtomicInteger reached) -> {
                         if (reached.incrementAndGet() == time) {
@@ -92,6 +137,13 @@ public final class FailPoint {
                         yield false;
                     }
                     case Action.Fail() -> true;
+                    case Action.Throw() -> throw new IllegalStateException("fail point " + this);
                 };
+    }
+
+    /// As in the property, such as `staging.written`.
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '.');
     }
 }

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The contents on a witness: small ones from the log, and large ones that a server could not take. Each is removed
-/// once all servers have it. Has its own thread.
-public final class Deposit implements Room.Maker, AutoCloseable {
+/// once all servers have it. One thread runs the rounds.
+public final class Deposit implements Room.Maker {
     /// Stay free for the log and small contents, so that a full witness still votes.
     private static final long SPARE_BYTES = 128L << 20;
     /// Longer than a server takes to make a placed content durable.
-    private static final Duration ROUND = Duration.ofSeconds(15);
+    public static final Duration ROUND = Duration.ofSeconds(15);
     /// After an hour in which the servers lacked nothing, a content that they do not have is one that they have pruned,
     /// or that was never proposed.
     static final int ROUNDS_MAX = 240;
@@ -28,7 +28,6 @@ public final class Deposit implements Room.Maker, AutoCloseable {
 
     private final ContentStore store;
     private final Servers servers;
-    private final Thread thread = Thread.ofVirtual().name("deposit").unstarted(this::run);
     private Set<Digest> everywhere = Set.of();
     private Map<Digest, Integer> rounds = Map.of();
 
@@ -48,25 +47,12 @@ public final class Deposit implements Room.Maker, AutoCloseable {
         this.servers = servers;
     }
 
-    public void start() {
-        store.makesRoom(this);
-        thread.start();
-    }
-
-    private void run() {
+    /// Removes the contents that the servers have. Must be called every [#ROUND]; a failure is logged.
+    public void tryRound() throws InterruptedException {
         try {
-            while (true) {
-                Thread.sleep(ROUND);
-                try {
-                    round();
-                } catch (IOException failed) {
-                    log.atWarn()
-                            .addKeyValue("cause", failed.toString())
-                            .log("contents that the servers have were not removed");
-                }
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+            round();
+        } catch (IOException failed) {
+            log.atWarn().addKeyValue("cause", failed.toString()).log("contents that the servers have were not removed");
         }
     }
 
@@ -103,10 +89,5 @@ public final class Deposit implements Room.Maker, AutoCloseable {
         if (store.room().bytes() < bytes + SPARE_BYTES) {
             throw new IOException("the disk of the witness has no room for " + bytes + " bytes");
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

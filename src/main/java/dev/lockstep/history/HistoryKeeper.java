@@ -3,6 +3,7 @@ package dev.lockstep.history;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.Room;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
@@ -18,6 +19,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -27,11 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Maintains old contents in the background: copies those that too few nodes hold until a majority has them, and
-/// runs the [Pruner]. Each node finds the contents that it should hold and lacks, see [Shortfall].
-public final class HistoryKeeper implements AutoCloseable {
-    private static final long ROUND_MILLIS = 1_000;
+/// runs the [Pruner]. Each node finds the contents that it should hold and lacks, see [Shortfall]. One thread
+/// runs the rounds.
+public final class HistoryKeeper {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
     /// The pause while more superseded records wait, as after a start: a long history must not take minutes.
-    private static final long BEHIND_MILLIS = 50;
+    private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
 
     /// Without commits, only other programs that fill the disk give a reason for a round.
     private static final Duration REST_MAX = Duration.ofSeconds(10);
@@ -53,7 +56,6 @@ public final class HistoryKeeper implements AutoCloseable {
     private final Retention retention;
     private final LongFunction<Duration> age;
     private final Shortfall shortfall;
-    private final Thread thread;
 
     private @Nullable HistoryRecord last;
     /// The latest time of the records since the oldest one.
@@ -87,7 +89,6 @@ public final class HistoryKeeper implements AutoCloseable {
         this.retention = retention;
         this.age = age;
         this.shortfall = new Shortfall(self);
-        this.thread = Thread.ofVirtual().name("history").unstarted(this::run);
     }
 
     /// The disk space of this node's old contents. Any thread.
@@ -95,32 +96,27 @@ public final class HistoryKeeper implements AutoCloseable {
         return pruner.bytes();
     }
 
-    public void start() {
-        store.makesRoom(pruner);
-        thread.start();
+    /// Frees disk space by removing old contents.
+    public Room.Maker roomMaker() {
+        return pruner;
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                long seenIndex = catalog.appliedIndex();
-                round();
-                if (!isBehind
-                        && shortfall.isEmpty()
-                        && !store.files().hasLost()
-                        && (last != null || catalog.read(view -> view.historyRecords() == 0))) {
-                    boolean _ = progress.await(seenIndex + 1, REST_MAX);
-                }
-                Thread.sleep(isBehind ? BEHIND_MILLIS : ROUND_MILLIS);
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException defect) {
-            log.atError().setCause(defect).log("history thread stopped; old contents are no longer copied or pruned");
+    /// Prunes and copies. With nothing left to do, waits for the next commit.
+    ///
+    /// @return the pause before the next round
+    public Optional<Duration> round() throws InterruptedException {
+        long seenIndex = catalog.appliedIndex();
+        pruneAndCopy();
+        if (!isBehind
+                && shortfall.isEmpty()
+                && !store.files().hasLost()
+                && (last != null || catalog.read(view -> view.historyRecords() == 0))) {
+            boolean _ = progress.await(seenIndex + 1, REST_MAX);
         }
+        return Optional.of(isBehind ? BEHIND_PAUSE : PAUSE);
     }
 
-    private void round() {
+    private void pruneAndCopy() {
         try {
             if (System.nanoTime() - pruneAtNanos >= 0 || pruner.isRoomShrinking()) {
                 prune();
@@ -208,15 +204,5 @@ public final class HistoryKeeper implements AutoCloseable {
         latestMillis = Math.max(latestMillis, line.superseded().orElseThrow().clockMillis());
         return latestMillis != 0
                 && age.apply(TimeUnit.MILLISECONDS.toNanos(latestMillis)).compareTo(retention.age()) > 0;
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
-        try {
-            thread.join(5_000);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

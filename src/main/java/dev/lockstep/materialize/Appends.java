@@ -96,7 +96,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
             return false;
         }
         file.write(tail.bytes(), item.stamp().sizeBytes());
-        FailPoint.pass("placing.appended");
+        FailPoint.PLACING_APPENDED.pass();
         file.setMtime(after.attributes().mtimeNanos());
         Stamp now = file.stampWithLists();
         if (now.sizeBytes() != reached.sizeBytes()

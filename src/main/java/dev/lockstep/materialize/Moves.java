@@ -67,7 +67,7 @@ record Moves(
                 default -> throw refused;
             };
         }
-        FailPoint.pass("placing.moved");
+        FailPoint.PLACING_MOVED.pass();
         moved(base, to);
         return new StepResult.Done();
     }
@@ -156,7 +156,7 @@ record Moves(
             }
             throw refused;
         }
-        FailPoint.pass("placing.moved");
+        FailPoint.PLACING_MOVED.pass();
         // The last event under the second name is MOVED_FROM, although a file is there.
         target.root().announce(target.path());
         moved(one, other.spot());

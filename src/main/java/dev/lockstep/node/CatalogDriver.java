@@ -64,7 +64,7 @@ public final class CatalogDriver implements ReplicatedState {
         Applied applied = catalog.apply(commit.logIndex(), commit.command());
         passed.accept(commit.logIndex());
         listener.accept(applied);
-        FailPoint.pass("catalog.applied");
+        FailPoint.CATALOG_APPLIED.pass();
         if (applied.result() == Result.UNREADABLE) {
             log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("unreadable log entry skipped");
         }

@@ -73,7 +73,7 @@ public final class LastRun {
         if (loss.isPresent()) {
             RunRecord.date(home.state(), beforeNanos);
         }
-        FailPoint.reach("run.recorded");
+        FailPoint.RUN_RECORDED.reach();
         boolean wasKilled = before.filter(run -> !run.isClean()).isPresent();
         return new LastRun(home, files, clock, now, lastNanos, wasKilled, loss);
     }

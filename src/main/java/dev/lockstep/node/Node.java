@@ -13,6 +13,7 @@ import dev.lockstep.cluster.JoinAnswers;
 import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.KnownMembers;
 import dev.lockstep.cluster.LocalStore;
+import dev.lockstep.cluster.MarkerKeeper;
 import dev.lockstep.cluster.MemberAddresses;
 import dev.lockstep.cluster.Members;
 import dev.lockstep.cluster.PeerQuestions;
@@ -36,6 +37,7 @@ import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.LoopThread;
 import dev.lockstep.state.DurableFiles;
@@ -64,6 +66,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A running node: wires all rooms together, starts and stops them. Thread-safe.
@@ -72,6 +75,7 @@ public final class Node implements AutoCloseable {
 
     private final NodeConfig config;
     private final OpenParts open;
+    private final Consumer<Throwable> failed;
     private final PeerPort port;
     private final Catalog catalog;
     private final CatalogDriver driver;
@@ -135,13 +139,14 @@ public final class Node implements AutoCloseable {
         this.config = config;
         this.directory = directory;
         this.open = open;
+        this.failed = failed;
         long startedMillis = System.currentTimeMillis();
         this.lastRun = lastRun;
         this.terms = JoinTerms.read(config.state());
         boolean isWitness = terms.isWitness();
         RunningTime runningTime =
                 open.add(RunningTime.open(config.state(), files, System::nanoTime, InstantSource.system()));
-        MemberAddresses addresses = open.add(MemberAddresses.open(files, config.state()));
+        MemberAddresses addresses = MemberAddresses.open(files, config.state());
         Member self = new Member(config.node(), own.id(), config.address());
         addresses.requireReachable(self);
         this.port = open.add(new PeerPort(self, own.key().orElse(null), addresses.book()));
@@ -155,7 +160,7 @@ public final class Node implements AutoCloseable {
         ContentStore contents = storage.contents();
 
         CopyRemoval copyRemoval = new CopyRemoval();
-        CatalogComparison comparison = open.add(new CatalogComparison(config.node(), catalog));
+        CatalogComparison comparison = new CatalogComparison(config.node(), catalog);
         LogProgress progress = open.add(new LogProgress(catalog.appliedIndex()));
         this.driver = new CatalogDriver(
                 catalog,
@@ -225,7 +230,7 @@ public final class Node implements AutoCloseable {
                 failed));
         open.atClose(() -> lastRun.end(replica, storage.durability()));
         open.add(replica);
-        this.watcher = open.add(FolderWatch.open(folder, directory.part("barrier"), replica::hint));
+        this.watcher = open.add(FolderWatch.open(folder, directory.part("barrier"), replica::hint, failed));
         IgnoreCheck ignoreCheck = new IgnoreCheck(folder, catalog);
         this.folderAccess = open.add(new FolderAccess(config.folder(), catalog));
         EditTrace trace = new EditTrace(config.node(), replica, questions, InstantSource.system());
@@ -237,7 +242,7 @@ public final class Node implements AutoCloseable {
                 new PeerQuestions(self, port, members::withFolder, members::all),
                 members::isReader);
         Scrub scrub = open.add(new Scrub(index, folder, replica.repairs()::replaceDamaged));
-        DeepVerify deepVerify = new DeepVerify(config.node(), scrub, questions);
+        DeepVerify deepVerify = new DeepVerify(config.node(), scrub, questions, failed);
         FolderAudit audit = new FolderAudit(config.node(), catalog, index, folder);
         FolderComparison folders =
                 new FolderComparison(barrier, isWitness ? audit::catalogOnly : audit::tree, deepVerify, questions);
@@ -285,27 +290,26 @@ public final class Node implements AutoCloseable {
         watcher.start();
         replica.prefer(terms.precedence());
         replica.start(lastRun.previousRun(), lastRun::synced);
-        open.add(storage.keeper()).start();
+        every("marker", MarkerKeeper.CHECK_EVERY, storage.keeper()::tryToRestore);
         driver.feeds(replica);
         if (isWitness) {
-            Deposit deposit = open.add(new Deposit(contents, new WitnessedServers(questions, search, catalog)));
-            deposit.start();
+            Deposit deposit = new Deposit(contents, new WitnessedServers(questions, search, catalog));
+            contents.makesRoom(deposit);
+            every("deposit", Deposit.ROUND, deposit::tryRound);
         } else {
             open.add(copyRemoval);
             copyRemoval.start(catalog, consensus, replica);
-            historyKeeper.start();
-            open.add(historyKeeper);
-            ownChecks.start();
-            open.add(ownChecks);
+            contents.makesRoom(historyKeeper.roomMaker());
+            paced("history", historyKeeper::round);
+            open.add(ownChecks).start(failed);
         }
-        comparison.start(withWitness, failed);
+        every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> comparison.compare(withWitness, failed));
         answers.running(members);
-        open.add(catchUp);
-        catchUp.start();
+        paced("catch-up", catchUp::round);
         if (config.hasKeys()) {
             // Readers learn the addresses of each other from the voters.
-            addresses.announce(
-                    self, start, terms.duty().isReader() ? withWitness::voters : questions::others, questions, failed);
+            Supplier<List<NodeId>> told = terms.duty().isReader() ? withWitness::voters : questions::others;
+            paced("addresses", addresses.announce(self, start, told, questions, failed));
         }
         this.promotion = new Promotion(
                 self,
@@ -316,9 +320,21 @@ public final class Node implements AutoCloseable {
                 new JoiningFolder(config.home(), terms, catchUp, replica),
                 tell);
         if (identity.isJoiner()) {
-            open.add(promotion);
-            promotion.start();
+            paced("promotion", promotion::round);
         }
+    }
+
+    private void every(String name, Duration pause, Periodic.Task task) {
+        open.add(Periodic.every(name, pause, task, failed)).start();
+    }
+
+    private void paced(String name, Periodic.Round round) {
+        open.add(Periodic.paced(name, round, failed)).start();
+    }
+
+    /// Ends the node because of a failure in a part beside it, such as the API.
+    public void fail(Throwable cause) {
+        failed.accept(cause);
     }
 
     /// Whether a node has failed because its cluster removed it. Its disk is well, so it can be closed in order.

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a node, as the API returns it.
 ///
+/// @param commit          that the program was built from; null if unknown
 /// @param startedMillis   since 1970
 /// @param leader          node id; null if unknown
 /// @param placedIndex     every commit up to this log index has been placed in the folder
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeStatus(
         String node,
         String version,
+        @Nullable String commit,
         long startedMillis,
         String role,
         @Nullable String leader,

@@ -8,6 +8,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.state.CheckedFile;
@@ -26,9 +27,12 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,7 @@ final class OwnChecks implements AutoCloseable {
     /// Fewer changes under way are everyday life.
     private static final int BUSY_MIN = 100;
     private static final long ASK_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
     private static final Logger log = LoggerFactory.getLogger(OwnChecks.class);
 
     private final Path state;
@@ -47,8 +52,7 @@ final class OwnChecks implements AutoCloseable {
     private final FolderAudit audit;
     private final Scrub scrub;
     private final SelfCheck check;
-    private final Thread thread =
-            Thread.ofPlatform().name("self-check").daemon(true).unstarted(this::run);
+    private @Nullable Periodic loop;
     private volatile boolean isClosed;
     private boolean wasBusy;
     private long askedNanos = System.nanoTime() - ASK_EVERY_NANOS;
@@ -88,22 +92,21 @@ final class OwnChecks implements AutoCloseable {
                         this::save));
     }
 
-    void start() {
-        thread.start();
+    void start(Consumer<Throwable> failed) {
+        loop = Periodic.paced("self-check", () -> Optional.of(step()), failed);
+        loop.start();
     }
 
     SelfCheck.State state() {
         return check.state();
     }
 
-    private void run() {
-        while (!isClosed) {
-            try {
-                rest(check.step());
-            } catch (IOException failure) {
-                log.atWarn().addKeyValue("cause", failure.toString()).log("the check of this node goes on later");
-                rest(Duration.ofMinutes(1));
-            }
+    private Duration step() {
+        try {
+            return check.step();
+        } catch (IOException failure) {
+            log.atWarn().addKeyValue("cause", failure.toString()).log("the check of this node goes on later");
+            return AFTER_FAILURE;
         }
     }
 
@@ -204,11 +207,8 @@ final class OwnChecks implements AutoCloseable {
     public void close() {
         isClosed = true;
         scrub.close();
-        thread.interrupt();
-        try {
-            thread.join(5_000);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+        if (loop != null) {
+            loop.close();
         }
         check.save();
     }

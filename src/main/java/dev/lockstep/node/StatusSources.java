@@ -56,6 +56,7 @@ record StatusSources(
         return new NodeStatus(
                 config.node().value(),
                 Build.VERSION,
+                Build.COMMIT.isEmpty() ? null : Build.COMMIT,
                 startedMillis,
                 log.role().name().toLowerCase(Locale.ROOT),
                 log.leader() == null ? null : log.leader().value(),

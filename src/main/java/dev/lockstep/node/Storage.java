@@ -16,8 +16,7 @@ import java.util.function.Consumer;
 
 /// Everything that a node keeps on disk, except its log.
 ///
-/// @param home   the state directory
-/// @param keeper not started yet
+/// @param home the state directory
 record Storage(
         NativeFolderRoot folder,
         NativeFolderRoot home,

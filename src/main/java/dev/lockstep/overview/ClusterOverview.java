@@ -7,6 +7,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.MemberFacts.Speed;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -18,8 +19,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -54,7 +57,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final Node node;
     private final InstantSource clock;
     private final long sinceMillis;
-    private final Thread idle;
+    private final Periodic idle;
 
     private final Map<NodeId, Heard> heard = new HashMap<>();
     /// Members whose last call failed.
@@ -68,7 +71,7 @@ public final class ClusterOverview implements AutoCloseable {
     private volatile FailingHooks hooks = new FailingHooks(List.of(), 0);
 
     private final Object asking = new Object();
-    private CompletableFuture<ClusterView> latest = new CompletableFuture<>();
+    private CompletableFuture<ClusterFacts> latest = new CompletableFuture<>();
     private long latestNanos = System.nanoTime() - 2 * OLD_NANOS;
 
     /// The last report of a member.
@@ -104,7 +107,7 @@ public final class ClusterOverview implements AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.sinceMillis = clock.millis();
-        this.idle = Thread.ofVirtual().name("overview").unstarted(this::askNowAndThen);
+        this.idle = Periodic.every("overview", IDLE_EVERY, this::askUnprompted, node::fail);
         node.serve(PREFIX, this::serve);
         idle.start();
     }
@@ -127,11 +130,22 @@ public final class ClusterOverview implements AutoCloseable {
         return clock.millis() - last.atMillis() > HOOKS_KEPT_MILLIS ? List.of() : last.names();
     }
 
+    /// The build of a member by its last report; nobody is called for it.
+    public synchronized MemberBuild build(NodeId member) {
+        Heard last = heard.get(member);
+        Wire.NodeReport report = last == null ? Wire.NodeReport.getDefaultInstance() : last.report();
+        return MemberBuild.of(member.value(), member.equals(node.id()) ? OwnReport.BUILD : report);
+    }
+
     /// The state of the cluster, less than a second old.
     ///
-    /// @throws java.util.concurrent.CompletionException if this node's own report fails
+    /// @throws CompletionException if this node's own report fails
     public ClusterView view() {
-        CompletableFuture<ClusterView> answer;
+        return ClusterView.of(freshFacts());
+    }
+
+    private ClusterFacts freshFacts() {
+        CompletableFuture<ClusterFacts> answer;
         boolean isMine;
         Duration patience;
         synchronized (asking) {
@@ -157,27 +171,26 @@ public final class ClusterOverview implements AutoCloseable {
         return answer.join();
     }
 
-    private void askNowAndThen() {
+    /// Empty if this node is too busy to give its own report in time.
+    Optional<ClusterFacts> factsInTime() {
         try {
-            while (true) {
-                Thread.sleep(IDLE_EVERY);
-                try {
-                    // Else every reader would call every other one.
-                    if (!node.members().isReader(node.id())) {
-                        view();
-                    }
-                } catch (RuntimeException unanswered) {
-                    log.atDebug()
-                            .addKeyValue("cause", unanswered.toString())
-                            .log("the members could not be called; will retry");
-                }
+            return Optional.of(freshFacts());
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof TimeoutException) {
+                return Optional.empty();
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+            throw failed;
         }
     }
 
-    private ClusterView ask(Duration patience) {
+    private void askUnprompted() {
+        // Else every reader would call every other one.
+        if (!node.members().isReader(node.id())) {
+            var _ = factsInTime();
+        }
+    }
+
+    private ClusterFacts ask(Duration patience) {
         NodeId self = node.id();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         for (Member member : node.members().all()) {
@@ -200,7 +213,7 @@ public final class ClusterOverview implements AutoCloseable {
         NodeStatus status = node.status();
         heard(self, OwnReport.of(status, failingHooks()));
         awaitAll(answers, patience);
-        return ClusterView.of(facts(status), status.version());
+        return facts(status);
     }
 
     private static void awaitAll(List<CompletableFuture<Void>> answers, Duration patience) {
@@ -298,6 +311,6 @@ public final class ClusterOverview implements AutoCloseable {
 
     @Override
     public void close() {
-        idle.interrupt();
+        idle.close();
     }
 }

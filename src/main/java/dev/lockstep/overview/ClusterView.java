@@ -1,5 +1,6 @@
 package dev.lockstep.overview;
 
+import dev.lockstep.model.Build;
 import dev.lockstep.wire.Wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterView(
         String node,
         String version,
+        @Nullable String commit,
         long now,
         String folder,
         long entries,
@@ -30,6 +32,7 @@ public record ClusterView(
     /// One member. The fields of its own report are null until the first one has arrived; its role is null while
     /// it does not answer.
     ///
+    /// @param commit   that its program was built from; null also if it does not say
     /// @param halted   whether its deletions are halted
     /// @param heard    time of its last report, milliseconds since 1970
     /// @param behind   number of commits that its folder lacks
@@ -49,6 +52,7 @@ public record ClusterView(
             boolean answers,
             long heard,
             @Nullable String version,
+            @Nullable String commit,
             @Nullable Long started,
             @Nullable Long applied,
             @Nullable Long placed,
@@ -64,10 +68,12 @@ public record ClusterView(
             @Nullable Integer watchedDirectories,
             @Nullable Integer unsupported) {}
 
-    static ClusterView of(ClusterFacts facts, String version) {
+    static ClusterView of(ClusterFacts facts) {
+        MemberBuild own = MemberBuild.of(facts.node(), OwnReport.BUILD);
         return new ClusterView(
                 facts.node(),
-                version,
+                Build.VERSION,
+                own.commit(),
                 facts.nowMillis(),
                 facts.folder(),
                 facts.entries(),
@@ -96,6 +102,7 @@ public record ClusterView(
                 member.isAnswering(),
                 member.heardMillis(),
                 told == null ? null : told.getVersion(),
+                told == null ? null : MemberBuild.of(member.node(), told).commit(),
                 told == null ? null : told.getStartedMillis(),
                 told == null ? null : told.getAppliedIndex(),
                 told == null ? null : told.getPlacedIndex(),

@@ -2,20 +2,21 @@ package dev.lockstep.overview;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.node.Node;
+import dev.lockstep.periodic.Periodic;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Sends events to subscribers (server-sent events), at most four messages a second: two with changes, one with
@@ -34,10 +35,10 @@ public final class EventStream implements AutoCloseable {
     private static final int WAITING_MAX = 64;
 
     private static final int REMEMBERED_MAX = 64;
-    private static final Logger log = LoggerFactory.getLogger(EventStream.class);
 
     private final ClusterOverview overview;
     private final CommitFeed feed;
+    private final Consumer<Throwable> failed;
     private final JsonMapper json = JsonMapper.shared();
 
     private final List<Subscription> subscriptions = new ArrayList<>();
@@ -48,6 +49,7 @@ public final class EventStream implements AutoCloseable {
     private long leftNanos;
     /// Number of the current run. Threads of earlier runs stop.
     private int run;
+    private List<Periodic> loops = List.of();
     private boolean isRunning;
     private boolean isClosed;
 
@@ -114,6 +116,7 @@ public final class EventStream implements AutoCloseable {
     public EventStream(Node node, ClusterOverview overview) {
         this.overview = overview;
         this.feed = new CommitFeed(node);
+        this.failed = node::fail;
     }
 
     /// @param after id of the last message that the subscriber received. It gets the changes since then, or if
@@ -153,30 +156,30 @@ public final class EventStream implements AutoCloseable {
         remembered.clear();
         lastIndex = feed.turnOn();
         rememberedAfter = lastIndex;
-        Thread.ofVirtual().name("events-commits").start(() -> repeat(thisRun, COMMITS_EVERY, this::tellCommits));
-        Thread.ofVirtual().name("events-cluster").start(() -> repeat(thisRun, CLUSTER_EVERY, this::tellCluster));
+        loops = List.of(
+                loop("events-commits", thisRun, COMMITS_EVERY, this::tellCommits),
+                loop(
+                        "events-cluster",
+                        thisRun,
+                        CLUSTER_EVERY,
+                        () -> overview.factsInTime().map(ClusterView::of).ifPresent(this::tellCluster)));
+        loops.forEach(Periodic::start);
     }
 
-    private void repeat(int thisRun, Duration every, Runnable work) {
-        try {
-            while (goesOn(thisRun)) {
-                Thread.sleep(every);
-                try {
-                    work.run();
-                } catch (RuntimeException unanswered) {
-                    log.atDebug()
-                            .addKeyValue("cause", unanswered.toString())
-                            .log("the cluster's state could not be read; will retry");
-                }
+    private Periodic loop(String name, int thisRun, Duration every, Runnable work) {
+        Periodic.Round round = () -> {
+            if (!goesOn(thisRun)) {
+                return Optional.empty();
             }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+            work.run();
+            return Optional.of(every);
+        };
+        return Periodic.paced(name, round, failed);
     }
 
     private synchronized boolean goesOn(int thisRun) {
         boolean isLeft = subscriptions.isEmpty() && System.nanoTime() - leftNanos > LINGER_NANOS;
-        if (isRunning && (isClosed || isLeft)) {
+        if (isRunning && isLeft) {
             isRunning = false;
             feed.turnOff();
         }
@@ -207,8 +210,7 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    private void tellCluster() {
-        ClusterView view = overview.view();
+    private void tellCluster(ClusterView view) {
         Map<String, Long> placed = placed(view);
         Gist gist = Gist.of(view);
         boolean isNews = !gist.equals(sentGist) || System.nanoTime() - sentNanos > CLUSTER_EVERY_NANOS;
@@ -251,8 +253,13 @@ public final class EventStream implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        subscriptions.forEach(subscription -> subscription.isEnded = true);
+    public void close() {
+        List<Periodic> running;
+        synchronized (this) {
+            isClosed = true;
+            subscriptions.forEach(subscription -> subscription.isEnded = true);
+            running = loops;
+        }
+        running.forEach(Periodic::close);
     }
 }

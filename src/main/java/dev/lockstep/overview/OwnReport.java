@@ -2,6 +2,7 @@ package dev.lockstep.overview;
 
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.folder.Errno;
+import dev.lockstep.model.Build;
 import dev.lockstep.model.Digest;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.verify.PathProblem;
@@ -12,13 +13,19 @@ import java.util.Objects;
 
 /// A node's report about itself to the other members.
 final class OwnReport {
+    /// The fields that are the same in every report of this build.
+    static final Wire.NodeReport BUILD = Wire.NodeReport.newBuilder()
+            .setVersion(Build.VERSION)
+            .setCommit(Build.COMMIT)
+            .setReadsFormat(CommandCodec.FORMAT)
+            .build();
+
     private OwnReport() {}
 
     static Wire.NodeReport of(NodeStatus status, List<String> failingHooks) {
         // Directories that remain because of ignored files are in this list too, but need no attention.
         List<PathProblem> refused = status.toPlace() == 0 ? List.of() : status.unplaceable();
-        Wire.NodeReport.Builder report = Wire.NodeReport.newBuilder()
-                .setVersion(status.version())
+        Wire.NodeReport.Builder report = BUILD.toBuilder()
                 .setStartedMillis(status.startedMillis())
                 .setRole(status.role())
                 .setLeader(Objects.requireNonNullElse(status.leader(), ""))
@@ -45,7 +52,6 @@ final class OwnReport {
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
-                .setReadsFormat(CommandCodec.FORMAT)
                 .addAllFailingHooks(failingHooks);
         for (NodeStatus.Incoming one : status.receiving()) {
             report.addIncoming(Wire.NodeReport.Incoming.newBuilder()

@@ -60,7 +60,13 @@ public record Verdict(
                         Tone.NOW,
                         why + ".",
                         "Before the upgrade these two exchange nothing. Nothing is lost.")));
-        if (!facts.hasMajority()) {
+        if (facts.voters() == 0) {
+            found.add(new Finding(
+                    "behind",
+                    Tone.BUSY,
+                    facts.node() + " is joining the cluster.",
+                    "It has not received the list of members yet. Its log says why, if that lasts."));
+        } else if (!facts.hasMajority()) {
             found.add(
                     facts.voters() == 2
                                     && facts.answeringVoters() == 1

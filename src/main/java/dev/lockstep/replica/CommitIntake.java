@@ -101,7 +101,7 @@ final class CommitIntake {
     }
 
     private void take(Applied applied) {
-        FailPoint.pass("commit.taken");
+        FailPoint.COMMIT_TAKEN.pass();
         applied.operation().ifPresent(operation -> {
             if (applied.result() == Result.GAP) {
                 proposals.refusedForGap(operation);

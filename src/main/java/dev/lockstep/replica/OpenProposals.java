@@ -288,7 +288,7 @@ final class OpenProposals implements TurnTaker {
         index.propose(new ProposalRecord(
                 operation, batch.stream().map(OpenProposals::part).toList()));
         sent.put(operation, new Sent(batch, times.nowNanos()));
-        FailPoint.pass("proposing.recorded");
+        FailPoint.PROPOSING_RECORDED.pass();
         proposer.propose(operation, command);
     }
 
@@ -468,7 +468,7 @@ final class OpenProposals implements TurnTaker {
             if (i < outcomes.size()) {
                 records.record(part(proposed), outcome);
             }
-            FailPoint.pass("deciding.recorded");
+            FailPoint.DECIDING_RECORDED.pass();
             Content.File file = changedFile(proposed);
             if (file != null) {
                 contents.inline()

@@ -124,7 +124,7 @@ final class Steps implements TurnTaker {
                             .flatMap(proposed -> proposed.agreed().stream())
                             .noneMatch(agreed -> guard.isKept(agreed.spot(), agreed.inode()));
                     if (mayTake && !isIgnored(group) && (!hasDeletion(step) || (mayDelete && isDeleted(group, kept)))) {
-                        FailPoint.pass("proposing.planned");
+                        FailPoint.PROPOSING_PLANNED.pass();
                         proposals.add(group);
                     }
                     yield false;

@@ -150,9 +150,9 @@ final class SyncPoints implements TurnTaker {
     private Optional<IOException> tryToSync(Point point) {
         try {
             write(point);
-            FailPoint.reach("sync.written");
+            FailPoint.SYNC_WRITTEN.reach();
             durability.sync();
-            FailPoint.reach("sync.done");
+            FailPoint.SYNC_DONE.reach();
             onSynced.accept(point.logIndex());
             return Optional.empty();
         } catch (IOException refused) {
@@ -183,7 +183,7 @@ final class SyncPoints implements TurnTaker {
             inline.forgetUpTo(point.logIndex());
             settleReleased(point);
             syncedWrites = point.writes();
-            FailPoint.pass("sync.recorded");
+            FailPoint.SYNC_RECORDED.pass();
             folder.disks().tidy(folder);
         } else {
             released.addAll(point.released());

@@ -356,7 +356,7 @@ public final class FolderScanner {
             see(inode, spot, UNREAD, stamp, false, false);
             return new ScanResult.Unsettled();
         }
-        FailPoint.pass("scanning.read");
+        FailPoint.SCANNING_READ.pass();
         Digest digest = read.content().digest();
         if (record == null || !record.content().equals(read.content())) {
             read.bytes().ifPresent(bytes -> contents.add(path, digest, bytes));

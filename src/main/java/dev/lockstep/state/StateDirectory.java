@@ -139,7 +139,7 @@ public final class StateDirectory implements AutoCloseable {
             last = Math.max(last, Long.parseLong(counted.get().strip()));
         }
         CheckedFile.write(files, path, INCARNATION, (last + 1) + "\n");
-        FailPoint.reach("incarnation.counted");
+        FailPoint.INCARNATION_COUNTED.reach();
         return last + 1;
     }
 

@@ -23,7 +23,7 @@ final class StateFormat {
         Matcher found = FORM.matcher(read(state));
         if (found.matches() && Integer.parseInt(found.group(1)) > NEWEST) {
             throw new StartRefused("the state directory " + state + " was written by the newer build " + found.group(2)
-                    + ", and this one, " + Build.VERSION + ", cannot read it: install " + found.group(2)
+                    + ", and this one, " + Build.TEXT + ", cannot read it: install " + found.group(2)
                     + " again, or a newer one");
         }
     }
@@ -40,7 +40,7 @@ final class StateFormat {
     /// Durable on return.
     static void write(DurableFiles files, Path state) throws IOException, StartRefused {
         if (!read(state).startsWith("format " + NEWEST + "\n")) {
-            CheckedFile.write(files, state, FILE, "format " + NEWEST + "\nbuild " + Build.VERSION + "\n");
+            CheckedFile.write(files, state, FILE, "format " + NEWEST + "\nbuild " + Build.TEXT + "\n");
         }
     }
 }

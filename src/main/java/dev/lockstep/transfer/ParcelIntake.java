@@ -124,6 +124,11 @@ final class ParcelIntake {
             parcel.forEach(Incoming::close);
         }
         answer(stream, parcel, one -> one.isDurable);
+        log.atDebug()
+                .addKeyValue(
+                        "durable",
+                        () -> parcel.stream().filter(one -> one.isDurable).count())
+                .log("parcel received");
     }
 
     private static void answer(Stream stream, List<Incoming> parcel, Predicate<Incoming> isSo) throws IOException {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Compares this node's catalog with those of the other members at fixed log indexes, where all must be equal. A
 /// node whose catalog differs stops, so that the difference does not spread. Thread-safe.
-public final class CatalogComparison implements AutoCloseable {
+public final class CatalogComparison {
     public static final String DIGESTS = "verify.digests";
 
     /// The catalog's digest is kept at every multiple of this log index.
@@ -28,7 +28,7 @@ public final class CatalogComparison implements AutoCloseable {
     /// Number of digests kept. A member that lags further behind is compared later.
     static final int KEPT_MAX = 64;
 
-    private static final Duration ASK_EVERY = Duration.ofSeconds(20);
+    public static final Duration ASK_EVERY = Duration.ofSeconds(20);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(CatalogComparison.class);
 
@@ -36,7 +36,6 @@ public final class CatalogComparison implements AutoCloseable {
     private final Catalog catalog;
     private final NavigableMap<Long, Digest> kept = new TreeMap<>();
     private long agreedIndex;
-    private volatile boolean isClosed;
 
     public CatalogComparison(NodeId self, Catalog catalog) {
         this.self = self;
@@ -58,22 +57,13 @@ public final class CatalogComparison implements AutoCloseable {
         }
     }
 
-    /// Starts comparing at intervals, until closed.
+    /// Compares the digests that the members have not agreed on yet. Must be called every [#ASK_EVERY].
     ///
     /// @param failed called with the reason if this node must stop
-    public void start(PeerQuestions questions, Consumer<Throwable> failed) {
-        Thread.ofVirtual().name("catalog-comparison").start(() -> {
-            try {
-                while (!isClosed) {
-                    Thread.sleep(ASK_EVERY);
-                    if (hasNews()) {
-                        ask(questions).ifPresent(why -> failed.accept(new LostStore(why)));
-                    }
-                }
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    public void compare(PeerQuestions questions, Consumer<Throwable> failed) throws InterruptedException {
+        if (hasNews()) {
+            ask(questions).ifPresent(why -> failed.accept(new LostStore(why)));
+        }
     }
 
     private synchronized boolean hasNews() {
@@ -144,10 +134,5 @@ public final class CatalogComparison implements AutoCloseable {
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IOException("not digests: " + malformed.getMessage(), malformed);
         }
-    }
-
-    @Override
-    public void close() {
-        isClosed = true;
     }
 }

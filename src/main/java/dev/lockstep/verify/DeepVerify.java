@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Makes every node read all its files again, and collects the progress. Thread-safe.
 public final class DeepVerify {
@@ -19,17 +20,20 @@ public final class DeepVerify {
 
     private final NodeId self;
     private final Scrub scrub;
+    private final Consumer<Throwable> failed;
     private final PeerQuestions questions;
 
-    public DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions) {
+    /// @param failed receives a defect that ends the reading
+    public DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Consumer<Throwable> failed) {
         this.self = self;
         this.scrub = scrub;
+        this.failed = failed;
         this.questions = questions;
     }
 
     /// Starts on every reachable node that is not reading already.
     void start() throws InterruptedException {
-        scrub.start();
+        scrub.start(failed);
         var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
     }
 
@@ -65,7 +69,7 @@ public final class DeepVerify {
     /// Answers a request of a peer.
     public Bytes serve(Bytes request) {
         if (request.toUtf8().equals(START)) {
-            scrub.start();
+            scrub.start(failed);
         }
         return encode(own());
     }

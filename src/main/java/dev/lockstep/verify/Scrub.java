@@ -12,6 +12,7 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Defect;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,13 +86,23 @@ public final class Scrub implements AutoCloseable {
     }
 
     /// Starts a run unless one is in progress.
-    public synchronized void start() {
+    ///
+    /// @param failed receives a defect, since a run that ended early would pass for one that found nothing
+    public synchronized void start(Consumer<Throwable> failed) {
         Thread before = running;
         if (before != null && before.isAlive()) {
             return;
         }
         forget();
-        running = Thread.ofPlatform().name("scrub").daemon(true).start(this::run);
+        running = Thread.ofPlatform()
+                .name("scrub")
+                .daemon(true)
+                .uncaughtExceptionHandler((thread, defect) -> {
+                    if (!isClosed) {
+                        failed.accept(new Defect(thread, defect));
+                    }
+                })
+                .start(this::run);
     }
 
     /// Begins anew without the results so far.
@@ -108,7 +120,8 @@ public final class Scrub implements AutoCloseable {
         for (Found one : found) {
             IndexRecord held = index.main(one.record().id());
             boolean isRepaired = held == null
-                    || (!held.inode().equals(one.record().inode())
+                    || (!(held.inode().equals(one.record().inode())
+                                    && held.revision().equals(one.record().revision()))
                             && !(held.content() instanceof Content.File file
                                     && file.digest().equals(one.damaged())));
             isAllRepaired &= isRepaired;

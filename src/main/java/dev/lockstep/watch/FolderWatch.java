@@ -16,7 +16,9 @@ public interface FolderWatch extends AutoCloseable {
     ///
     /// @param barrier a private directory for [#drain], outside the folder
     /// @param sink    called by a thread of the watch; must not block
-    static FolderWatch open(NativeFolderRoot root, Path barrier, Consumer<Hint> sink) throws FolderException {
+    /// @param failed  receives a defect that ends the watch
+    static FolderWatch open(NativeFolderRoot root, Path barrier, Consumer<Hint> sink, Consumer<Throwable> failed)
+            throws FolderException {
         Logger log = LoggerFactory.getLogger(FolderWatch.class);
         try {
             return new InotifyWatcher(root, barrier, sink);
@@ -29,7 +31,7 @@ public interface FolderWatch extends AutoCloseable {
             log.atWarn()
                     .addKeyValue("reason", reason)
                     .log("the folder cannot be watched; comparing it every few seconds instead");
-            return new PollingWatch(reason, sink);
+            return new PollingWatch(reason, sink, failed);
         }
     }
 

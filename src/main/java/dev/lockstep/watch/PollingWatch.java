@@ -1,6 +1,7 @@
 package dev.lockstep.watch;
 
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Periodic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -10,30 +11,18 @@ final class PollingWatch implements FolderWatch {
     static final Duration EVERY = Duration.ofSeconds(10);
 
     private final WatchState state;
-    private final Consumer<Hint> sink;
-    private final Thread polling = Thread.ofVirtual().name("polling").unstarted(this::poll);
+    private final Periodic polling;
 
-    PollingWatch(String reason, Consumer<Hint> sink) {
+    PollingWatch(String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
         String what = reason + " and start the node again; until then the folder is compared every " + EVERY.toSeconds()
                 + " s";
         this.state = new WatchState(0, what);
-        this.sink = sink;
+        this.polling = Periodic.every("polling", EVERY, () -> sink.accept(new Hint.Unwatched()), failed);
     }
 
     @Override
     public void start() {
         polling.start();
-    }
-
-    private void poll() {
-        try {
-            while (true) {
-                Thread.sleep(EVERY);
-                sink.accept(new Hint.Unwatched());
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
@@ -51,6 +40,6 @@ final class PollingWatch implements FolderWatch {
 
     @Override
     public void close() {
-        polling.interrupt();
+        polling.close();
     }
 }

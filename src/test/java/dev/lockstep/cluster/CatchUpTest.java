@@ -11,31 +11,24 @@ import dev.lockstep.model.Member;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class CatchUpTest {
-    private static final long LONG = 30;
-
     private final Log log = new Log();
-    private final AtomicInteger done = new AtomicInteger();
-    private final CountDownLatch isDone = new CountDownLatch(1);
-    private volatile long handledIndex;
+    private int done;
+    private long handledIndex;
+    private final CatchUp catchUp = new CatchUp(log, () -> handledIndex, () -> done++);
 
-    private CatchUp started() {
-        CatchUp catchUp = new CatchUp(log, () -> handledIndex, () -> {
-            done.incrementAndGet();
-            isDone.countDown();
-        });
-        catchUp.start();
-        return catchUp;
+    private void assertBehind() throws InterruptedException {
+        assertThat(catchUp.round()).isPresent();
+        assertThat(catchUp.isDone()).isFalse();
+        assertThat(done).isZero();
     }
 
-    private void awaitLooks(int count) throws InterruptedException {
-        assertThat(log.looks.tryAcquire(count, LONG, TimeUnit.SECONDS)).isTrue();
+    private void assertCatchesUp() throws InterruptedException {
+        assertThat(catchUp.round()).isEmpty();
+        assertThat(catchUp.isDone()).isTrue();
+        assertThat(done).isOne();
     }
 
     /// The first entry of a log changes nothing in a catalog, but a majority has to hold it before a leader may
@@ -44,14 +37,9 @@ final class CatchUpTest {
     void emptyLogIsBehind() throws InterruptedException {
         log.appliedIndex = -1;
         log.committed = CompletableFuture.completedFuture(0L);
-        try (CatchUp catchUp = started()) {
-            awaitLooks(3);
-            assertThat(catchUp.isDone()).isFalse();
-            assertThat(done).hasValue(0);
-            log.appliedIndex = 0;
-            assertThat(isDone.await(LONG, TimeUnit.SECONDS)).isTrue();
-            assertThat(done).hasValue(1);
-        }
+        assertBehind();
+        log.appliedIndex = 0;
+        assertCatchesUp();
     }
 
     @Test
@@ -59,40 +47,32 @@ final class CatchUpTest {
         log.appliedIndex = 7;
         log.committed = CompletableFuture.completedFuture(7L);
         handledIndex = 6;
-        try (CatchUp catchUp = started()) {
-            awaitLooks(3);
-            assertThat(catchUp.isDone()).isFalse();
-            handledIndex = 7;
-            assertThat(isDone.await(LONG, TimeUnit.SECONDS)).isTrue();
-        }
+        assertBehind();
+        log.committed = CompletableFuture.completedFuture(9L);
+        handledIndex = 7;
+        assertCatchesUp();
+        assertThat(catchUp.logIndex()).isEqualTo(7);
     }
 
     @Test
     void withoutLeaderItAsksAgain() throws InterruptedException {
         log.committed = CompletableFuture.failedFuture(new IOException("no leader is known"));
-        try (CatchUp _ = started()) {
-            assertThat(log.questions.tryAcquire(3, LONG, TimeUnit.SECONDS)).isTrue();
-            assertThat(done).hasValue(0);
-            log.committed = CompletableFuture.completedFuture(0L);
-            assertThat(isDone.await(LONG, TimeUnit.SECONDS)).isTrue();
-        }
+        assertBehind();
+        log.committed = CompletableFuture.completedFuture(0L);
+        assertCatchesUp();
     }
 
     private static final class Log implements Consensus {
-        private final Semaphore questions = new Semaphore(0);
-        private final Semaphore looks = new Semaphore(0);
-        private volatile long appliedIndex;
-        private volatile CompletableFuture<Long> committed = new CompletableFuture<>();
+        private long appliedIndex;
+        private CompletableFuture<Long> committed = new CompletableFuture<>();
 
         @Override
         public CompletableFuture<Long> readIndex() {
-            questions.release();
             return committed;
         }
 
         @Override
         public ConsensusStatus status() {
-            looks.release();
             return new ConsensusStatus(
                     ConsensusStatus.RaftRole.FOLLOWER, null, 1, appliedIndex, appliedIndex, -1, true, List.of());
         }

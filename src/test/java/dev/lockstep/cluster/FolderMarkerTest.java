@@ -86,8 +86,8 @@ final class FolderMarkerTest {
     void markerComesBackInTheSameDirectoryOnly() throws Exception {
         marker.write(new DurableFiles(), place, hidden);
         try (FolderRoot folder = NativeFolderRoot.open(place);
-                FolderRoot state = NativeFolderRoot.open(hidden);
-                MarkerKeeper keeper = new MarkerKeeper(marker, folder, state, List.of())) {
+                FolderRoot state = NativeFolderRoot.open(hidden)) {
+            MarkerKeeper keeper = new MarkerKeeper(marker, folder, state, List.of());
             attributes().delete("lockstep");
             keeper.restore();
             assertThat(FolderMarker.read(place)).contains(marker);
@@ -116,8 +116,8 @@ final class FolderMarkerTest {
     @Test
     void directoriesOfStagedFilesComeBack() throws Exception {
         marker.write(new DurableFiles(), place, hidden);
-        try (FolderRoot folder = NativeFolderRoot.open(place);
-                MarkerKeeper keeper = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED))) {
+        try (FolderRoot folder = NativeFolderRoot.open(place)) {
+            MarkerKeeper keeper = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
             assertThat(folder.isMarked()).isTrue();
             keeper.restore();
             assertThat(place.resolve(".lockstep/staged")).isEmptyDirectory();
@@ -132,9 +132,9 @@ final class FolderMarkerTest {
     @Test
     void markerIsAFileWhereTheFileSystemHasNoAttributes() throws Exception {
         try (FolderRoot folder = withoutAttributes(place);
-                FolderRoot state = withoutAttributes(hidden);
-                MarkerKeeper beside = new MarkerKeeper(marker, folder, state, List.of());
-                MarkerKeeper inside = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED))) {
+                FolderRoot state = withoutAttributes(hidden)) {
+            MarkerKeeper beside = new MarkerKeeper(marker, folder, state, List.of());
+            MarkerKeeper inside = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
             Path file = place.resolve(".lockstep");
             for (int removals = 0; removals < 2; removals++) {
                 assertThat(folder.isMarked()).isFalse();

@@ -2,6 +2,7 @@ package dev.lockstep.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.lockstep.model.Address;
 import dev.lockstep.overview.MemberFacts.Speed;
 import dev.lockstep.wire.Wire;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -75,6 +77,60 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("All 3 nodes hold the same folder.");
         assertThat(verdict.also()).containsExactly("1 of 2 readers answers; the others catch up when they are back.");
         assertThat(MemberCondition.of(members.get(3), facts()).why()).isEqualTo("in step");
+    }
+
+    @Test
+    void newcomerWithoutAMemberListIsJoining() {
+        well("web1");
+        change(VerdictTest::withoutVote);
+
+        assertThat(verdict().title()).isEqualTo("web1 is joining the cluster.");
+    }
+
+    /// An exception here would end a node whose dashboard is open.
+    @Test
+    void everyMixOfMembersHasAView() {
+        for (int seed = 0; seed < 3_000; seed++) {
+            Random random = new Random(seed);
+            members.clear();
+            readers.clear();
+            for (int number = random.nextInt(6); number > 0; number--) {
+                addAnyMember("web" + number, random);
+            }
+            assertThat(ClusterView.of(facts()).verdict().title())
+                    .as("seed %d", seed)
+                    .isNotBlank();
+        }
+    }
+
+    private void addAnyMember(String node, Random random) {
+        Wire.NodeReport.Builder report = report();
+        for (FieldDescriptor field : Wire.NodeReport.getDescriptor().getFields()) {
+            if (!field.isRepeated() && random.nextInt(6) == 0) {
+                int number = random.nextBoolean() ? 0 : random.nextInt(1_000_000);
+                report.setField(
+                        field,
+                        switch (field.getJavaType()) {
+                            case INT -> Integer.valueOf(number);
+                            case LONG -> Long.valueOf(number);
+                            case BOOLEAN -> Boolean.valueOf(number > 0);
+                            default -> number > 0 ? "text" : "";
+                        });
+            }
+        }
+        boolean votes = random.nextInt(3) > 0;
+        if (!votes && random.nextBoolean()) {
+            readers.add(node);
+        }
+        members.add(new MemberFacts(
+                node,
+                new Address("10.0.0.1", 8001),
+                votes,
+                random.nextInt(3) > 0,
+                NOW - random.nextInt(100_000),
+                report.build(),
+                new Speed(random.nextInt(2), random.nextInt(2)),
+                random.nextInt(10_000)));
     }
 
     private static MemberFacts withoutVote(MemberFacts one) {

@@ -172,9 +172,9 @@ final class CatalogStateMachine extends BaseStateMachine {
                 MD5FileUtil.verifySavedMD5(snapshot.getFile().getPath().toFile(), digest);
             }
             SnapshotWriter.makeDurable(snapshot.getFile().getPath());
-            FailPoint.reach("install.verified");
+            FailPoint.INSTALL_VERIFIED.reach();
             state.install(snapshot.getFile().getPath(), snapshot.getIndex());
-            FailPoint.reach("install.done");
+            FailPoint.INSTALL_DONE.reach();
             log.atInfo().addKeyValue("logIndex", snapshot.getIndex()).log("snapshot installed");
         }
         newest = snapshot;
@@ -289,6 +289,10 @@ final class CatalogStateMachine extends BaseStateMachine {
     @Override
     public void notifyServerShutdown(org.apache.ratis.proto.RaftProtos.RoleInfoProto roleInfo, boolean allServer) {
         failUnlessStopping();
+    }
+
+    void failed(Throwable cause) {
+        state.failed(cause);
     }
 
     private void failUnlessStopping() {

@@ -13,6 +13,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.LostStore;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -98,6 +99,7 @@ public final class RatisConsensus implements Consensus {
     /// Proposals that the leader has not answered yet.
     private final Map<Long, CompletableFuture<Bytes>> forwarded = new ConcurrentHashMap<>();
 
+    private final Periodic eachSecond;
     private final Semaphore proposals = new Semaphore(PROPOSALS_MAX);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon(true).name("consensus-timer").factory());
@@ -130,9 +132,19 @@ public final class RatisConsensus implements Consensus {
         machine.onNewLeader(() ->
                 forwarded.values().forEach(call -> call.completeExceptionally(new IOException("another node leads"))));
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
-        var _ = timer.scheduleWithFixedDelay(silent::ask, 1, 1, TimeUnit.SECONDS);
-        var _ = timer.scheduleWithFixedDelay(() -> confirmed.remember(division), 1, 1, TimeUnit.SECONDS);
-        var _ = timer.scheduleWithFixedDelay(new ElectionPace(server, division)::adjust, 1, 1, TimeUnit.SECONDS);
+        ElectionPace pace = new ElectionPace(server, division);
+        Periodic.Task upkeep = () -> {
+            silent.ask();
+            confirmed.remember(division);
+            pace.adjust();
+        };
+        this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
+            // The log of a division that has ended cannot be read. The state machine reports why it has ended.
+            if (division.getInfo().isAlive()) {
+                machine.failed(defect);
+            }
+        });
+        eachSecond.start();
     }
 
     /// Starts the log of this node and takes over the peer port. From then on, `state` receives the commits.
@@ -302,7 +314,7 @@ public final class RatisConsensus implements Consensus {
     }
 
     private CompletableFuture<Long> enter(Bytes command) {
-        FailPoint.pass("log.entering");
+        FailPoint.LOG_ENTERING.pass();
         return isAdmissible(command) ? write(LogFrame.command(command)) : failed("not a command");
     }
 
@@ -486,6 +498,7 @@ public final class RatisConsensus implements Consensus {
     /// this method waits only for a limited time.
     @Override
     public void close() {
+        eachSecond.close();
         timer.shutdownNow();
         machine.stopping();
         CompletableFuture<Void> closed = new CompletableFuture<>();

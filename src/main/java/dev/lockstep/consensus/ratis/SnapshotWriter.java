@@ -86,15 +86,15 @@ final class SnapshotWriter {
             Files.deleteIfExists(unfinished);
             pin.writeTo(unfinished);
             makeDurable(unfinished);
-            FailPoint.reach("snapshot.written");
+            FailPoint.SNAPSHOT_WRITTEN.reach();
             MD5Hash digest = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
             state.syncPoint(applied.getIndex()).get();
-            FailPoint.reach("snapshot.synced");
+            FailPoint.SNAPSHOT_SYNCED.reach();
             MD5FileUtil.saveMD5File(target.toFile(), digest);
-            FailPoint.reach("snapshot.summed");
+            FailPoint.SNAPSHOT_SUMMED.reach();
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
             makeDurable(Objects.requireNonNull(target.getParent()));
-            FailPoint.reach("snapshot.named");
+            FailPoint.SNAPSHOT_NAMED.reach();
             written = new SingleFileSnapshotInfo(new FileInfo(target, digest), applied);
         } catch (IOException | ExecutionException failure) {
             log.atWarn().addKeyValue("cause", failure.toString()).log("snapshot failed; the log is not compacted");

@@ -1,0 +1,6 @@
+/// Background work that repeats. In: a round of work and its pauses. Out: a [dev.lockstep.periodic.Defect], if a
+/// round throws. Uses no other room.
+@NullMarked
+package dev.lockstep.periodic;
+
+import org.jspecify.annotations.NullMarked;
