@@ -27,14 +27,17 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <junit.version>6.1.3</junit.version>
+    <jmh.version>1.37</jmh.version>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Tests end before the second compiler pays: they need half the processor time without it. -->
     <jit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jit.flags>
-    <!-- Integration tests (real processes) run in `mvn verify`; `-DskipITs` leaves them out. -->
-    <skipITs>false</skipITs>
-    <!-- A whole run of ./test packs early, and trains while the compiler of the tests leaves a core idle. -->
-    <pack.phase>package</pack.phase>
-    <train.async>false</train.async>
+    <!-- For the programs that integration tests start. They end before it would pay to compile what the training has found hot,
+         and share the pages of their cache if it is not moved to a random address. -->
+    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</lockstep.it.flags>
+    <!-- Test processes at a time, each with one class after the other. Integration tests wait for a third of their time. -->
+    <unit.forks>1C</unit.forks>
+    <it.forks>1.5C</it.forks>
+    <train.skip>false</train.skip>
   </properties>
 
   <dependencyManagement>
@@ -212,7 +215,7 @@
         <executions>
           <execution>
             <id>launch</id>
-            <phase>${pack.phase}</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-resources</goal>
             </goals>
@@ -247,66 +250,27 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
+          <!-- Without the checks, which take four times as long: they have the profile `checks`. -->
           <fork>true</fork>
-          <showWarnings>true</showWarnings>
           <parameters>true</parameters>
+          <showWarnings>false</showWarnings>
+          <proc>none</proc>
           <compilerArgs>
-            <!-- processing: no annotation processor claims every annotation; serial: nothing here is serialised;
-                 classfile: annotations of optional libraries that Ratis and Jetty were compiled with. -->
-            <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            <!-- As jit.flags: half the processor time. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            <!-- As jit.flags. -->
+            <compilerArg>-J-XX:TieredStopAtLevel=1</compilerArg>
+            <compilerArg>-J-XX:+UseSerialGC</compilerArg>
+            <compilerArg>-J-Xms700m</compilerArg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- Generated code is compiled first and without the checks, which are for our own. -->
-          <execution>
-            <id>generated</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.directory}/generated-sources/protobuf</compileSourceRoot>
-                <compileSourceRoot>${project.build.directory}/generated-sources/picocli</compileSourceRoot>
-              </compileSourceRoots>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-          </execution>
           <execution>
             <id>default-compile</id>
             <configuration>
-              <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
+                <compileSourceRoot>${project.build.directory}/generated-sources/protobuf</compileSourceRoot>
+                <compileSourceRoot>${project.build.directory}/generated-sources/picocli</compileSourceRoot>
+              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>
@@ -329,12 +293,6 @@
             </manifestEntries>
           </archive>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <phase>${pack.phase}</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -343,7 +301,7 @@
         <executions>
           <execution>
             <id>lib</id>
-            <phase>${pack.phase}</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -409,7 +367,7 @@
           <!-- Else every start of a node would unpack it. -->
           <execution>
             <id>native</id>
-            <phase>${pack.phase}</phase>
+            <phase>package</phase>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
@@ -421,44 +379,67 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A small cluster is run once, so that the nodes of everyone else start with its classes and profiles. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.3</version>
         <executions>
           <execution>
-            <id>train</id>
-            <phase>${pack.phase}</phase>
+            <id>identify</id>
+            <phase>generate-resources</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <async>${train.async}</async>
-              <executable>java</executable>
+              <executable>${project.basedir}/scripts/build/identify.sh</executable>
               <arguments>
-                <argument>@${project.build.directory}/node.options</argument>
-                <argument>@${project.build.directory}/train.options</argument>
-                <argument>-XX:AOTCacheOutput=${project.build.directory}/node.aot</argument>
-                <argument>-cp</argument>
-                <argument>${project.build.directory}/lockstep.jar</argument>
-                <argument>dev.lockstep.cli.Lockstep</argument>
-                <argument>train</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputDirectory}/build.properties</argument>
               </arguments>
-              <environmentVariables>
-                <LC_ALL>C.UTF-8</LC_ALL>
-              </environmentVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>train</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${train.skip}</skip>
+              <executable>${project.basedir}/scripts/build/train.sh</executable>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- The formatter runs inside Maven's own Java, which has to be 25: mvn spotless:apply -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>2.103.0</version>
+              <formatJavadoc>false</formatJavadoc>
+            </palantirJavaFormat>
+            <removeUnusedImports/>
+          </java>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Many tests wait more than they compute. -->
-          <forkCount>6</forkCount>
+          <forkCount>${unit.forks}</forkCount>
+          <runOrder>alphabetical</runOrder>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <argLine>${jvm.flags} ${jit.flags}</argLine>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -470,9 +451,15 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <skipITs>${skipITs}</skipITs>
-          <!-- With the second compiler, unlike unit tests: without it digests of whole folders take ten times longer. -->
-          <argLine>${jvm.flags} -XX:+UseSerialGC</argLine>
+          <forkCount>${it.forks}</forkCount>
+          <!-- The longest ones, in the package `acceptance`, begin first. -->
+          <runOrder>alphabetical</runOrder>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <systemPropertyVariables>
+            <lockstep.it.flags>${lockstep.it.flags}</lockstep.it.flags>
+          </systemPropertyVariables>
+          <!-- With the second compiler for the hottest loops: without it digests of whole folders take ten times longer. -->
+          <argLine>${jvm.flags} -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -491,54 +478,75 @@
   </build>
 
   <profiles>
-    <!-- The integration tests of every run, three classes at a time. With -Dit.test the named ones run, one by one. -->
+    <!-- The program alone, as `./lockstep` builds it: mvn -Pprogram package -->
     <profile>
-      <id>everyday</id>
-      <activation>
-        <property>
-          <name>!it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <excludedGroups>long</excludedGroups>
-              <systemPropertyVariables>
-                <!-- For the nodes, too: see jit.flags. They end before it would pay to compile what the build has found hot. -->
-                <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</lockstep.it.flags>
-              </systemPropertyVariables>
-              <properties>
-                <configurationParameters>
-                  junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                  junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
-                </configurationParameters>
-              </properties>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Whole simulated clusters from fresh seeds, nothing else: mvn -Psoak verify -Dlockstep.soak.minutes=60 -->
-    <profile>
-      <id>soak</id>
+      <id>program</id>
       <properties>
-        <lockstep.soak.minutes>60</lockstep.soak.minutes>
-        <jit.flags/>
-        <test>ClusterSoakTest</test>
-        <skipITs>true</skipITs>
+        <maven.test.skip>true</maven.test.skip>
+        <train.skip>true</train.skip>
       </properties>
+    </profile>
+    <!-- Error Prone, NullAway and -Xlint on all Java, once the program is compiled: mvn -Pchecks compiler:testCompile -->
+    <profile>
+      <id>checks</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.openjdk.jmh</groupId>
+          <artifactId>jmh-core</artifactId>
+          <version>${jmh.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables>
-                <lockstep.soak.minutes>${lockstep.soak.minutes}</lockstep.soak.minutes>
-              </systemPropertyVariables>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/src/jmh/java</compileSourceRoot>
+              </compileSourceRoots>
+              <outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
+              <showWarnings>true</showWarnings>
+              <proc>full</proc>
+              <compilerArgs combine.self="override">
+                <!-- processing: no annotation processor claims every annotation; serial: nothing here is serialised;
+                     classfile: annotations of optional libraries that Ratis and Jetty were compiled with. -->
+                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <!-- As jit.flags: half the processor time. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms700m</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>
@@ -550,7 +558,6 @@
       <properties>
         <skipTests>true</skipTests>
         <skipITs>true</skipITs>
-        <jmh.version>1.37</jmh.version>
       </properties>
       <dependencies>
         <dependency>
@@ -574,8 +581,8 @@
                 </goals>
                 <configuration>
                   <compileSourceRoots>src/jmh/java</compileSourceRoots>
-                  <compilerArgs combine.self="override"/>
-                  <annotationProcessorPaths combine.self="override">
+                  <proc>full</proc>
+                  <annotationProcessorPaths>
                     <path>
                       <groupId>org.openjdk.jmh</groupId>
                       <artifactId>jmh-generator-annprocess</artifactId>
@@ -613,47 +620,13 @@
         </plugins>
       </build>
     </profile>
-    <!-- The formatter runs inside Maven's own JVM and reads Java 25, so it is awake only when Maven runs on 25 (as .ci/run does). -->
-    <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/*/java/**/*.java</include>
-                </includes>
-                <palantirJavaFormat>
-                  <version>2.103.0</version>
-                  <formatJavadoc>false</formatJavadoc>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Packages and archives for amd64 and arm64, without any test: mvn -Pdist package -->
     <profile>
       <id>dist</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <!-- Another runtime, other caches: build.xml makes those. -->
+        <train.skip>true</train.skip>
       </properties>
       <build>
         <plugins>
@@ -661,11 +634,6 @@
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
-              <!-- Another runtime, other caches: those of the checkout are made when `lockstep` next needs them. -->
-              <execution>
-                <id>train</id>
-                <phase>none</phase>
-              </execution>
               <execution>
                 <id>runtime</id>
                 <phase>package</phase>

@@ -7,13 +7,8 @@
   <property name="name" value="lockstep-${project.version}"/>
   <property environment="env"/>
   <available property="has.rpmbuild" file="rpmbuild" filepath="${env.PATH}"/>
-  <!-- For dpkg and rpm 1.0~SNAPSHOT comes before 1.0. -->
-  <loadresource property="package.version">
-    <string value="${project.version}"/>
-    <filterchain>
-      <replacestring from="-" to="~"/>
-    </filterchain>
-  </loadresource>
+  <property file="${target}/classes/build.properties" prefix="identity"/>
+  <property name="package.version" value="${identity.package}"/>
 
   <target name="dist" depends="program, cache, documents, arm64">
     <taskdef name="deb" classname="org.vafer.jdeb.ant.DebAntTask" classpathref="maven.plugin.classpath"/>
@@ -55,16 +50,12 @@
 
   <!-- A cache fits only the runtime that made it, and jars of the same size and time. -->
   <target name="cache">
-    <exec executable="${home}/runtime/bin/java" failonerror="true">
-      <env key="LC_ALL" value="C.UTF-8"/>
-      <arg value="@${home}/lib/node.options"/>
-      <arg value="@${target}/train.options"/>
-      <arg value="-XX:AOTCacheOutput=${home}/lib/node.aot"/>
-      <arg value="-cp"/>
-      <arg value="${home}/lib/lockstep.jar"/>
-      <arg value="dev.lockstep.cli.Lockstep"/>
-      <arg value="train"/>
+    <exec executable="scripts/build/train.sh" failonerror="true">
+      <arg value="${home}/lib"/>
+      <arg value="${home}/runtime/bin/java"/>
     </exec>
+    <delete file="${home}/lib/.train-lock"/>
+    <move file="${home}/lib/train.log" todir="${dist}" quiet="true" failonerror="false"/>
   </target>
 
   <target name="documents">

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Builds the program alone, without tests, checks or training, and shows each step as it begins.
+set -eu
+cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
+# shellcheck source=scripts/build/jdk.sh
+. scripts/build/jdk.sh
+if ! command -v mvn >/dev/null; then
+  echo "lockstep: Maven is needed to build; install it: apt-get install maven" >&2
+  exit 1
+fi
+
+step() { printf '  %3d s  %s\n' "$SECONDS" "$1"; }
+
+progress() {
+  local line downloads=0
+  while IFS= read -r line; do
+    case $line in
+      *'Downloaded from'*) ((++downloads % 50)) || step "$downloads files of libraries and tools downloaded" ;;
+      *'--- '*':generate ('*) step "1/3 generating the messages" ;;
+      *'--- '*':compile ('*) step "2/3 compiling" ;;
+      *'--- '*':jar ('*) step "3/3 packing" ;;
+      '[ERROR]'*) echo "$line" ;;
+    esac
+  done
+}
+
+mkdir -p target
+touch target/.building
+mvn -B -Pprogram package 2>&1 | tee target/build.log | progress >&2
+if [ "${PIPESTATUS[0]}" -ne 0 ]; then
+  echo "lockstep: the build failed; see $PWD/target/build.log" >&2
+  exit 1
+fi
+# With the time of the beginning: a source that was saved since then is not in this build.
+mv target/.building target/.built

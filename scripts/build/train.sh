@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Makes the ahead-of-time caches of the program in DIRECTORY, by running a small cluster once: train.sh DIRECTORY [JAVA]
+# The caches only save time, so a failure is one line and exit status 0. Running programs never see half a cache.
+set -eu
+built=$1
+if [ $# -lt 2 ]; then
+  # shellcheck source=scripts/build/jdk.sh
+  . "${0%/*}/jdk.sh"
+fi
+java=${2:-$JAVA_HOME/bin/java}
+log=$built/train.log
+
+exec 8>"$built/.train-lock"
+flock 8
+[ ! "$built/node.aot" -nt "$built/lockstep.jar" ] || exit 0
+
+rm -f -- "$built"/*.aot "$built"/*.aot.new*
+trap 'rm -f -- "$built"/*.aot.new*' EXIT
+touch "$built/.train-lock"
+if LC_ALL=C.UTF-8 "$java" "@$built/node.options" "@$built/train.options" "-XX:AOTCacheOutput=$built/node.aot.new" \
+  -cp "$built/lockstep.jar" dev.lockstep.cli.Lockstep train >"$log" 2>&1 </dev/null 8>&- \
+  && [ -s "$built/node.aot.new" ] && [ -s "$built/command.aot.new" ] && [ ! "$built/lockstep.jar" -nt "$built/.train-lock" ]; then
+  mv -- "$built/command.aot.new" "$built/command.aot"
+  mv -- "$built/node.aot.new" "$built/node.aot"
+  rm -- "$log"
+else
+  echo "lockstep: the training has failed, so the program starts more slowly; see $log" >&2
+fi
