@@ -24,5 +24,8 @@ fi
 export CHROMIUM
 
 cd -- "$root/src/test/browser"
-npm install --no-package-lock --no-audit --no-fund --silent
-exec node dashboard.js ${pictures:+"$pictures"}
+[ -d node_modules ] || npm install --no-package-lock --no-audit --no-fund --silent
+# As root, Chromium would put its threads before those of every other program.
+modest=()
+[ "$EUID" -ne 0 ] || modest=(setpriv --bounding-set=-sys_nice)
+exec "${modest[@]}" node dashboard.js ${pictures:+"$pictures"}

@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # Replicates a folder on every file system that this machine can make: on node2 the whole folder is on it, on node3 a directory of
 # the folder. Each node makes, edits, renames and deletes files, and all three folders have to become the same.
-# Only for root. Takes the names of file systems, or all. A missing mkfs or mount program skips its file system. Exit status 0 means
-# that everything held; otherwise the logs of the nodes are kept.
+# Only for root. Takes the names of file systems, or all. Exit status 0 means that everything held; otherwise the logs of the nodes
+# are kept.
 set -u
+# Mounts and ports of its own.
+[ -n "${IS_APART:-}" ] || IS_APART=1 exec unshare --mount --net "$0" "$@"
+ip link set lo up
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/lockstep-filesystems.XXXXXX")
@@ -21,7 +24,7 @@ stop() {
   done
 }
 trap 'stop; [ "$failed" -eq 0 ] && rm -rf -- "${work:?}"' EXIT
-trap 'exit 130' INT TERM
+trap 'failed=1; exit 130' INT TERM
 
 # Mounts a new file system of kind $1 at $2.
 disk() {
@@ -73,7 +76,7 @@ same() {
 # Waits until all folders are the same and have $2 files.
 await() {
   local i
-  for ((i = 0; i < 200; i++)); do
+  for ((i = 0; i < 600; i++)); do
     same "$2" && return
     sleep 0.2
   done
@@ -116,7 +119,7 @@ steps() {
 }
 
 try() {
-  local i ports peers
+  local i peers
   home=$work/$kind
   mkdir -p "$home/1/node1/disk"
   folder=([1]="$home/1/node1" [2]="$home/2/node2" [3]="$home/3/node3")
@@ -125,13 +128,10 @@ try() {
       && part "$kind" "${folder[3]%/*}" node3/disk
   else
     mkdir -p "$home/2" "${folder[3]}" && part "$kind" "$home/2" node2 && part "$kind" "${folder[3]}" disk
-  fi >"$home/made" 2>&1 || { echo "skip  $kind: $(tail -n 1 "$home/made")"; return 0; }
-  mapfile -t ports < <(python3 -c 'import socket
-all = [socket.create_server(("127.0.0.1", 0)) for _ in range(6)]
-for one in all: print(one.getsockname()[1])')
-  peers=node1=127.0.0.1:${ports[0]},node2=127.0.0.1:${ports[1]},node3=127.0.0.1:${ports[2]}
+  fi >"$home/made" 2>&1 || { echo "FAIL  $kind: $(tail -n 1 "$home/made")"; return 1; }
+  peers=node1=127.0.0.1:8001,node2=127.0.0.1:8002,node3=127.0.0.1:8003
   for i in 1 2 3; do
-    "$root/lockstep" node --id "node$i" --folder "${folder[$i]}" --peers "$peers" --http "127.0.0.1:${ports[$((i + 2))]}" \
+    "$root/lockstep" node --id "node$i" --folder "${folder[$i]}" --peers "$peers" --http "127.0.0.1:900$i" \
       >"$home/node$i.log" 2>&1 </dev/null &
     pids+=($!)
   done

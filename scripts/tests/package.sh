@@ -2,13 +2,17 @@
 # Does what docs/install.md and the first part of docs/servers.md say with the Debian package and the archive: on three servers
 # with a fresh Debian and without Java, which are containers of this machine with systemd of their own. Prints every command and
 # the times.
-# Only for root; needs debootstrap. The first run makes the Debian in target/debian, which takes some minutes.
+#
+#   sudo scripts/tests/package.sh [DIRECTORY]     the packages are built from a copy of this checkout in DIRECTORY
+#
+# Needs the Debian that .ci/install makes in target/debian.
 # Exit status 0 means that everything held; otherwise the files of the servers are kept.
+# shellcheck disable=SC2016 # commands in single quotes are expanded on the servers
 set -eu
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
-package=$(readlink -e -- "${1:-$(ls -t "$root"/target/lockstep_*_amd64.deb | head -n 1)}")
-archive=$(readlink -e -- "$(ls -t "${package%/*}"/lockstep-*-linux-amd64.tar.gz | head -n 1)")
+# shellcheck source=scripts/build/jdk.sh
+. "$root/scripts/build/jdk.sh"
 debian=$root/target/debian
 work=$(mktemp -d "${TMPDIR:-/tmp}/lockstep-package.XXXXXX")
 name=lockstep-$$
@@ -53,11 +57,11 @@ check() {
 wait_for() {
   local what=$1 i
   shift
-  for ((i = 0; i < 300; i++)); do
+  for ((i = 0; i < 360; i++)); do
     "$@" 2>/dev/null && return
-    sleep 0.2
+    sleep 0.5
   done
-  say "FAIL  waited for a minute: $what"
+  say "FAIL  waited for three minutes: $what"
   exit 1
 }
 
@@ -172,12 +176,18 @@ repack() {
     && cd files && $3 && cd .. && dpkg-deb -Znone -b files lockstep_${2}_amd64.deb >/dev/null && rm -r files"
 }
 
-if [ ! -e "$debian/.complete" ]; then
-  say "making a Debian in $debian"
-  rm -rf -- "${debian:?}"
-  debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,libfaketime bookworm "$debian" >"$work/debootstrap.log"
-  touch "$debian/.complete"
-fi
+check "there is a Debian in $debian" test -e "$debian/.complete"
+copy=${1:-$work/checkout}
+"$root/scripts/tests/copy.sh" "$copy"
+say "mvn -Pdist package"
+mvn -B -ntp -q -f "$copy" -Pdist package
+package=$(readlink -e -- "$copy"/target/lockstep_*_amd64.deb)
+archive=$(readlink -e -- "$copy"/target/lockstep-*-linux-amd64.tar.gz)
+commit=$(git -C "$copy" rev-parse HEAD | cut -c 1-8)
+version=$(dpkg-deb --field "$package" Version)
+check "the version of the package, $version, names the commit" test "${version##*.g}" = "$commit"
+check "that of the RPM is the same" test "$(rpm --query --queryformat '%{VERSION}' --package "$copy"/target/*.x86_64.rpm)" = "$version"
+
 ip netns add "$name"
 ip -n "$name" link add hub type bridge
 ip -n "$name" link set hub up
@@ -196,6 +206,7 @@ inside 1 'mkdir this && mv lockstep_*_amd64.deb this'
 repack 1 '~before' 'mkdir -p etc/lockstep && tar -xzOf ../lockstep-*.tar.gz --wildcards "*/share/lockstep.toml" >etc/lockstep/lockstep.toml \
   && echo /etc/lockstep/lockstep.toml >DEBIAN/conffiles'
 page 1 'apt install ./lockstep_*_amd64.deb'
+check "the program names its commit" inside 1 "lockstep --version | grep -F $commit"
 check "nothing runs yet" inside 1 '! systemctl is-active --quiet lockstep && ! systemctl is-enabled --quiet lockstep'
 # After a failed init on server 1.
 refused() {

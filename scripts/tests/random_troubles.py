@@ -345,7 +345,7 @@ def await_same(servers):
     while found := differences(servers):
         if time.time() - began > 120:
             sys.exit("still not the same after 2 minutes:\n" + "\n".join(found[:20]))
-        time.sleep(0.05)
+        time.sleep(0.05 + (time.time() - began) / 4)
     return time.time() - began
 
 

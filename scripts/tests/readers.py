@@ -21,6 +21,10 @@ sys.dont_write_bytecode = True
 from random_troubles import PROGRAM, Network, run
 from two_servers import MEGABYTE, until
 
+READERS, FILES = (int(number) for number in (sys.argv[1:] + ["10", "10000"][len(sys.argv) - 1:]))
+# A folder that joins has this many pages, two thirds of them under names that the cluster has.
+PAGES = FILES * 15 // 100
+
 
 class Node:
     def __init__(self, site, name):
@@ -104,20 +108,20 @@ class Site:
 
     def older_copy(self, name, text):
         node = Node(self, name)
-        for number in range(1500):
+        for number in range(PAGES):
             node.write(f"site/{number % 10}/{number}.html", text + b" %d" % number)
         return node
 
     def older_copies_join(self):
         self.first.set_up("init")
         self.first.await_line(" runs: ")
-        for number in range(1000):
+        for number in range(PAGES * 2 // 3):
             self.first.write(f"site/{number % 10}/{number}.html", b"new %d" % number)
         self.first.done("sync")
         second = self.joined(self.older_copy("server2", b"old"), "--theirs")
         self.require_same([second])
-        assert self.first.read("site/0/0.html") == b"new 0" and not self.first.read("site/0/1000.html")
-        assert len(second.undone()) == 1500 and not self.first.done("conflicts")
+        assert self.first.read("site/0/0.html") == b"new 0" and not self.first.read(f"site/{(PAGES - 1) % 10}/{PAGES - 1}.html")
+        assert len(second.undone()) == PAGES and not self.first.done("conflicts")
         second.write("site/after", b"an ordinary edit")
         until("the edit arrives", lambda: self.first.read("site/after"))
 
@@ -129,11 +133,10 @@ class Site:
         until("the version before is back", lambda: third.read("site/0/0.html") == b"new 0")
 
     def readers_join_during_a_burst(self):
-        count, files = (int(number) for number in (sys.argv[1:] + ["10", "10000"][len(sys.argv) - 1:]))
-        self.readers = [Node(self, f"reader{number}") for number in range(1, count + 1)]
-        with concurrent.futures.ThreadPoolExecutor(count) as pool:
+        self.readers = [Node(self, f"reader{number}") for number in range(1, READERS + 1)]
+        with concurrent.futures.ThreadPoolExecutor(READERS) as pool:
             list(pool.map(lambda reader: self.join(reader, "--reader"), self.readers))
-        for number in range(files):
+        for number in range(FILES):
             self.first.write(f"burst/{number // 100}/{number}", os.urandom(number % 8000 if number % 50 else 200_000))
         for reader in self.readers:
             reader.await_line("lockstep: done:")
@@ -166,7 +169,7 @@ class Site:
         reader.end()
         fourth = self.joined(self.older_copy("server4", b"merged"))
         fourth.done("sync", "--all", "--timeout", "5m")
-        assert "1500 conflicts are settled" in self.first.done("conflicts", "settle", "--keep", "file", "--node", "server4")
+        assert f"{PAGES} conflicts are settled" in self.first.done("conflicts", "settle", "--keep", "file", "--node", "server4")
         self.first.done("members", "remove", "server2")
         writer = self.joined(Node(self, "laptop"), "--reader", "--writes")
         writer.write("from the laptop", os.urandom(MEGABYTE))

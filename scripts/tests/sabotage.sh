@@ -40,7 +40,8 @@ try() {
   began=$SECONDS
   rm -rf -- "$copy"
   mkdir -p "$copy/target"
-  cp -r -- "$root/pom.xml" "$root/src" "$copy/"
+  cp -r -- "$root/pom.xml" "$copy/"
+  tar --create --directory "$root" --exclude node_modules src | tar --extract --directory "$copy"
   cp -r -- "$root/target/classes" "$root/target/test-classes" "$root/target/lockstep.jar" \
     "$root/target/node.options" "$root/target/command.options" "$copy/target/"
   ln -s -- "$root/target/lib" "$copy/target/lib"
@@ -60,7 +61,7 @@ try() {
     tests=$(header "$patch" IT)
     set -- failsafe:integration-test failsafe:verify "-Dit.test=$tests"
   fi
-  (cd "$copy" && mvn -B -ntp "$@") >>"$copy/log" 2>&1 || true
+  (cd "$copy" && mvn -B -ntp "$@" -Dsurefire.skipAfterFailureCount=1 -Dfailsafe.skipAfterFailureCount=1) >>"$copy/log" 2>&1 || true
   if grep -q '^\[ERROR\] Tests run: .*\(Failures: [1-9]\|Errors: [1-9]\)' "$copy/log"; then
     printf '%-4s caught         %s, by %s, %d s\n' "$name" "$(header "$patch" Fault)" "$tests" $((SECONDS - began))
     rm -rf -- "$copy"
@@ -76,15 +77,12 @@ case "${1:-}" in
   -*) usage >&2; exit 2 ;;
 esac
 
-for candidate in "${JAVA_HOME:-/none}" /usr/lib/jvm/*; do
-  if [ -x "$candidate/bin/javac" ] && grep -qs '^JAVA_VERSION="25' "$candidate/release"; then
-    export JAVA_HOME=$candidate
-    break
-  fi
-done
+# shellcheck source=scripts/build/jdk.sh
+. "$root/scripts/build/jdk.sh"
 
 chosen=()
 for name in "${@:-}"; do
+  # shellcheck disable=SC2231 # a pattern
   for patch in "$faults"/${name:-M*}.patch; do
     [ -f "$patch" ] || { echo "sabotage.sh: no such fault: $name; see --list" >&2; exit 2; }
     chosen+=("$patch")
@@ -93,7 +91,7 @@ done
 
 echo "building ..."
 mkdir -p "$root/target"
-(cd "$root" && mvn -B -ntp -q -DskipTests package >"$root/target/sabotage.log" 2>&1) || {
+(cd "$root" && mvn -B -ntp -q -DskipTests -Dtrain.skip package >"$root/target/sabotage.log" 2>&1) || {
   echo "sabotage.sh: the build failed, see $root/target/sabotage.log" >&2
   exit 1
 }

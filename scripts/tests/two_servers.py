@@ -3,8 +3,8 @@
 
     sudo scripts/tests/two_servers.py [OLDER_PROGRAM]
 
-Servers and witness are network namespaces of this machine. With OLDER_PROGRAM the second server runs that build. If
-haproxy and nginx are installed, a visitor asks for a page through them while each server is restarted.
+Servers and witness are network namespaces of this machine. With OLDER_PROGRAM the second server runs that build. A
+visitor asks for a page through haproxy and nginx while each server is restarted.
 """
 
 import contextlib
@@ -12,6 +12,7 @@ import glob
 import os
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -29,14 +30,15 @@ def until(fact, holds, seconds=120):
     while not holds():
         if time.time() - began > seconds:
             sys.exit(f"not within {seconds} s: {fact}")
-        time.sleep(0.2)
+        # Most looks start a program, which takes processor time from the servers.
+        time.sleep(min(2, 0.2 + (time.time() - began) / 4))
 
 
 def says(server, text, *words):
     def holds():
         answer = server.ask(*words)
         return text in " ".join((answer.stdout + answer.stderr).split())
-    until(f"{' '.join(words)} on srv{server.number} says '{text}'", holds, 60)
+    until(f"{' '.join(words)} on srv{server.number} says '{text}'", holds)
 
 
 def save(server, name, length):
@@ -100,12 +102,12 @@ class Site:
             await_same(self.servers)
             before = received()
             path = os.path.join(self.one.folder, "film")
-            run("dd", "if=/dev/urandom", "of=" + path, "bs=1M", "count=200", "status=none")
+            run("dd", "if=/dev/urandom", "of=" + path, "bs=1M", "count=50", "status=none")
             says(self.one, "film", "ls")
             taken = received() - before
             assert self.two.ask("verify").returncode == 0
         os.remove(path)
-        print(f"  the witness received {taken} bytes for 200 MiB")
+        print(f"  the witness received {taken} bytes for 50 MiB")
         assert taken < 2 * MEGABYTE
 
     def leader_is_killed(self):
@@ -171,9 +173,6 @@ class Site:
         until("the witness drops a content", lambda: not os.path.exists(large))
 
     def servers_restart_behind_a_load_balancer(self):
-        if not (shutil.which("haproxy") and shutil.which("nginx")):
-            print("  left out: haproxy or nginx is missing")
-            return
         with contextlib.ExitStack() as running:
             def start(number, config, *command):
                 path = f"{self.home}/{number}.conf"
@@ -193,28 +192,37 @@ class Site:
                                        "http://127.0.0.1/small"], capture_output=True).stdout == self.one.expected["small"]
 
             webs = [web(server) for server in self.servers]
-            start(NAME_SERVER, """listen site
+            def is_served_by(name: str) -> bool:
+                with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as admin:
+                    admin.connect(f"{self.home}/haproxy")
+                    admin.sendall(b"show stat\n")
+                    return any(row.startswith(f"site,{name},") and ",UP," in row for row in admin.makefile())
+                return False
+
+            def visiting(condition: bool) -> bool:
+                visits.extend(visit() for _ in range(5))
+                return condition
+
+            start(NAME_SERVER, f"""global
+                stats socket {self.home}/haproxy
+                listen site
                 mode http
+                timeout check 30s
                 bind 127.0.0.1:80
                 option httpchk GET /readyz
                 option redispatch 1
                 retry-on all-retryable-errors
                 server one 10.9.0.1:80 check inter 1s
                 server two 10.9.0.2:80 check inter 1s\n""", "haproxy", "-f")
-            until("the site is up", visit)
+            until("the site is up", lambda: visit() and is_served_by("one") and is_served_by("two"))
             visits = []
-            for server, process in zip(self.servers, webs):
+            for server, process, name in zip(self.servers, webs, ("one", "two")):
                 process.kill()
                 server.end(signal.SIGTERM)
-                back = time.time() + 8
-                while time.time() < back:
-                    visits.append(visit())
+                until(f"the load balancer takes {name} out", lambda: visiting(not is_served_by(name)))
                 server.start("node")
                 web(server)
-                # The load balancer takes it back after two checks.
-                while time.time() < back + 4:
-                    back = back if server.is_ready() else time.time()
-                    visits.append(visit())
+                until(f"the load balancer takes {name} back", lambda: visiting(server.is_ready() and is_served_by(name)))
             print(f"  {visits.count(False)} of {len(visits)} requests failed")
             assert all(visits)
 

@@ -10,7 +10,6 @@ many changes of the other server as local saves by renaming.
 import contextlib
 import os
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -18,6 +17,7 @@ import time
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 PROGRAM = os.environ.get("LOCKSTEP", os.path.join(HERE, "..", "..", "lockstep"))
+PORT = int(os.environ.get("TEST_PORT", "8001"))
 CHANGES = 5
 WAYS = ("saved here in place", "saved here by renaming", "saved on another server", "grown on another server")
 
@@ -25,7 +25,7 @@ WAYS = ("saved here in place", "saved here by renaming", "saved on another serve
 NODE = "const fs = require('fs'); fs.watch('%s', () => console.log(fs.readFileSync('f', 'utf8')))"
 WATCHERS = {
     "`inotifywait -m -e close_write DIR`": "inotifywait -qm -e close_write . | while read -r _; do cat f; done",
-    "`while inotifywait -e close_write FILE`": "while :; do inotifywait -qq -e close_write f && cat f; done",
+    "`while inotifywait -e close_write FILE`": "while :; do inotifywait -e close_write f 2>&1 >/dev/null && cat f; done",
     "Node.js, `fs.watch(DIR)`": f'node -e "{NODE % "."}"',
     "Node.js, `fs.watch(FILE)`": f'node -e "{NODE % "f"}"',
     "Python's watchdog, `on_closed`": """/usr/bin/python3 -uc "
@@ -45,11 +45,6 @@ observer.join()" """,
         http { access_log off; open_file_cache max=9; open_file_cache_valid 1s; server { listen unix:$OWN.socket; root $PWD; } }" > "$OWN.conf"
         nginx -c "$OWN.conf" & while sleep 0.3; do curl -s --noproxy '*' --unix-socket "$OWN.socket" http://localhost/f; done""",
 }
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return server.getsockname()[1]
 
 
 def read(path):
@@ -77,6 +72,14 @@ def start(running, command, **how):
     running.callback(os.killpg, process.pid, signal.SIGKILL)
 
 
+def await_noticed(outputs, way, text):
+    """Waits for each program that docs/open-files.md expects to notice the change, and until it watches again."""
+    for name, output in zip(WATCHERS, outputs):
+        is_deaf = (way == 1 and "close" in name) or (way in (1, 2) and "fs.watch(FILE)" in name)
+        if not is_deaf:
+            await_text(output, text + ("Setting up watches.\nWatches established." if "while" in name else ""))
+
+
 def noticed(home, way):
     """Returns for each program how many changes it has noticed."""
     here, there = (f"{home}/{node}/{way}/f" for node in ("here", "there"))
@@ -102,15 +105,16 @@ def noticed(home, way):
             else:
                 write(here if way == 0 else there, text, "a" if way == 3 else "w")
             await_text(here, text)
-            time.sleep(2)
+            await_noticed(outputs, way, text)
     return [sum(f"change {number}" in read(output) for number in range(CHANGES)) for output in outputs]
 
 
 def main():
     with tempfile.TemporaryDirectory() as home, contextlib.ExitStack() as running:
-        peers = f"here=127.0.0.1:{free_port()},there=127.0.0.1:{free_port()}"
-        for node in ("here", "there"):
-            start(running, [PROGRAM, "node", "--id", node, "--folder", f"{home}/{node}", "--peers", peers], stderr=subprocess.DEVNULL)
+        peers = f"here=127.0.0.1:{PORT},there=127.0.0.1:{PORT + 1}"
+        for number, node in enumerate(("here", "there")):
+            start(running, [PROGRAM, "node", "--id", node, "--folder", f"{home}/{node}", "--peers", peers,
+                            "--http", f"127.0.0.1:{PORT + 2 + number}"], stderr=subprocess.DEVNULL)
         rows = list(zip(*(noticed(home, way) for way in range(len(WAYS)))))
     print("| | " + " | ".join(WAYS) + " |\n" + "|---" * (len(WAYS) + 1) + "|")
     for name, row in zip(WATCHERS, rows):

@@ -27,15 +27,12 @@ const SCREENS = [
 ];
 const PAGE_BYTES_MAX = 60_000;
 
-/** Runs in the page. How long a click takes until the other screen is there. */
+/** Runs in the page. Two clicks, each until its screen is there. */
 async function toNodesAndBack() {
-    const started = performance.now();
     document.querySelector('nav a[href="#nodes"]').click();
     while (!document.querySelector('main.nodes, main .nodes')) await new Promise(requestAnimationFrame);
-    const took = performance.now() - started;
     document.querySelector('nav a[href="#overview"]').click();
     while (!document.querySelector('ol.activity')) await new Promise(requestAnimationFrame);
-    return took;
 }
 
 // ---- tests ----------------------------------------------------------------------------------------------------------
@@ -312,7 +309,8 @@ if (!process.env.BASE) {
     await test('10 000 changes leave the page quick and the processor free', async () => {
         const page = await open('overview');
         const browserSide = await page.context().newCDPSession(page);
-        await browserSide.send('Performance.enable');
+        // Processor time, which other programs on the machine do not add to.
+        await browserSide.send('Performance.enable', { timeDomain: 'threadTicks' });
         const busySeconds = async () =>
             (await browserSide.send('Performance.getMetrics')).metrics.find(one => one.name === 'TaskDuration').value;
         await page.getByText('What changed').waitFor();
@@ -352,7 +350,8 @@ if (!process.env.BASE) {
         const drawings = await page.evaluate(() => globalThis.drawings);
         assert.ok(drawings <= 4 * seconds + 2, `${drawings} drawings in ${seconds} s`);
         assert.ok((await page.locator('.activity li').count()) <= 12);
-        const answerMillis = await page.evaluate(toNodesAndBack);
+        await page.evaluate(toNodesAndBack);
+        const answerMillis = (1000 * ((await busySeconds()) - busyBefore - busy)) / 2;
         console.log(
             `        ${((100 * busy) / seconds).toFixed(1)} % of a core, a click ${answerMillis.toFixed(0)} ms`,
         );

@@ -10,7 +10,11 @@ const PROGRAM = process.env.LOCKSTEP ?? join(import.meta.dirname, '../../../lock
 const CERTIFICATE =
     'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 1 -subj /CN=localhost -keyout web.key -out web.crt';
 
+let reserved = Number(process.env.TEST_PORT ?? 0);
+
+/** One that the integration test has reserved; when run by hand, one that was free a moment ago. */
 async function freeAddress() {
+    if (reserved) return `127.0.0.1:${reserved++}`;
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address();

@@ -9,13 +9,15 @@ export const pictures = process.argv[2];
 export const RECORDED_AT = 1773829447000;
 const THEMES = ['light', 'dark'];
 const WIDTHS = [360, 768, 1440];
+/** Where axe runs, unless pictures are taken: then it runs everywhere. */
+const AUDITED = ['dark 360', 'light 1440'];
 /** On a busy machine. */
-const ANSWER_MILLIS = Number(process.env.ANSWER_MILLIS ?? 15_000);
+const ANSWER_MILLIS = Number(process.env.ANSWER_MILLIS ?? 60_000);
 const ONLY = process.env.ONLY ?? '';
 
 export const node = new RecordedNode();
 export const base = process.env.BASE ?? (await node.start());
-export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
+export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu'] });
 
 // ---- tools ----------------------------------------------------------------------------------------------------------
 
@@ -37,7 +39,7 @@ export async function open(address, origin = base) {
     page.on('dialog', dialog => dialog.type() === 'beforeunload' || page.complaints.push(`a script ran: ${dialog.message()}`));
     if (!process.env.BASE && origin === base) await page.clock.setFixedTime(RECORDED_AT);
     const asked = new Set();
-        page.loaded = [];
+    page.loaded = [];
     page.on('request', request => {
         page.loaded.push(request.url());
 
@@ -63,13 +65,17 @@ export async function close(page) {
 
 /** What everybody must be able to use, at this width. */
 export async function accessible(page, name) {
-    await page.evaluate(axe.source);
-    const { violations } = await page.evaluate(() => globalThis.axe.run({ iframes: false }));
+    if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe.source);
+    const { violations } = await page.evaluate(() => globalThis.axe.run({ iframes: false, resultTypes: ['violations'] }));
     assert.deepEqual(
         violations.map(({ id, nodes }) => `${id}: ${nodes.map(one => `${one.html} ${one.failureSummary}`).join('\n')}`),
         [],
         name,
     );
+    await fits(page, name);
+}
+
+async function fits(page, name) {
     const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     assert.ok(tooWide <= 0, `${name} is ${tooWide} px too wide`);
 }
@@ -90,7 +96,7 @@ export async function everywhere(page, name) {
             await page.emulateMedia({ colorScheme: theme, reducedMotion: 'reduce' });
             const called = `${name.replace(/[^a-z0-9]+/gi, '-')}-${theme}-${width}`;
             if (pictures) await page.screenshot({ path: join(pictures, `${called}.png`) });
-            await accessible(page, called);
+            await (pictures || AUDITED.includes(`${theme} ${width}`) ? accessible : fits)(page, called);
         }
     }
 }

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cluster.Peers;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.node.FatalErrors;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,23 +24,20 @@ import tools.jackson.databind.json.JsonMapper;
 /// A cluster of one node in the test's process, with its API.
 final class LoneNode implements AutoCloseable {
     private final Path folder;
+    private final FatalErrors fatal = new FatalErrors();
     private final Node node;
     private final ApiServer server;
     private final HttpClient client = HttpClient.newHttpClient();
 
     LoneNode(Path home) throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
         NodeConfig config = new NodeConfig(
                 new NodeId("node1"),
                 home.resolve("node1"),
                 home.resolve("state"),
-                Peers.parse("node1=127.0.0.1:" + port),
+                Peers.parse("node1=127.0.0.1:" + FreePorts.next()),
                 new Address("127.0.0.1", 0));
         folder = config.folder();
-        node = Node.start(config, line -> {}, failure -> {});
+        node = Node.start(config, line -> {}, fatal);
         server = ApiServer.start(config.http(), null, node);
         Awaitility.await("ready").atMost(Duration.ofMinutes(1)).until(node::isReady);
     }
@@ -108,5 +106,6 @@ final class LoneNode implements AutoCloseable {
         server.close();
         node.close();
         client.close();
+        fatal.close();
     }
 }

@@ -37,8 +37,10 @@ class ArchitectureTest {
             Pattern.CASE_INSENSITIVE);
     private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\(\\))?`");
 
+    private static final Set<String> OPEN_TO_ALL = Set.of("failpoint", "periodic");
     private static final Map<String, Set<String>> ARROWS = Map.ofEntries(
             Map.entry("failpoint", Set.of()),
+            Map.entry("periodic", Set.of()),
             Map.entry("model", Set.of()),
             Map.entry("wire", Set.of("model")),
             Map.entry("stream", Set.of()),
@@ -106,7 +108,7 @@ class ArchitectureTest {
                     .map(dependency -> dependency.getTargetClass())
                     .filter(target -> target.getPackageName().startsWith(ROOT))
                     .map(ArchitectureTest::room)
-                    .filter(target -> !target.equals("failpoint"))
+                    .filter(target -> !OPEN_TO_ALL.contains(target))
                     .filter(target -> !target.equals(room)
                             && !ARROWS.getOrDefault(room, Set.of()).contains(target))
                     .forEach(target -> forbidden.add(type.getName() + " -> " + target));
@@ -130,11 +132,22 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /// A scheduled task that throws is never run again, and nobody is told. The exception repeats a message while
+    /// one change of members lasts, which has a time limit of its own.
+    @Test
+    void backgroundLoopsArePeriodic() {
+        assertThat(written()
+                        .filter(type -> type.getMethodCallsFromSelf().stream()
+                                .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))
+                        .map(JavaClass::getSimpleName))
+                .containsExactly("MemberChanges");
+    }
+
     @Test
     void everyTypeNamedInTheArchitectureExists() throws IOException {
         Set<String> types =
                 CLASSES.stream().map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
-        types.addAll(List.of("ArchitectureTest", "WayOfAnEditTest"));
+        types.addAll(List.of("ArchitectureTest", "WayOfAnEditIT"));
         Set<String> missing = new TreeSet<>();
         Matcher named = TYPE_NAME.matcher(Files.readString(Path.of("ARCHITECTURE.md")));
         while (named.find()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.catalog.rocksdb.RocksStore;
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -31,17 +32,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class CatalogTest {
     @TempDir
     Path directory;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(1, 5, 50));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @MethodSource("seeds")
     void catalogsThatTookTheSameCommitsAreEqual(long seed) throws IOException {
         Random random = new Random(seed);
         RandomProposals proposals = new RandomProposals(random);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
@@ -41,7 +42,7 @@ final class CommandCodecTest {
     void whatIsEncodedComesOutAgain() {
         RandomProposals proposals = new RandomProposals(new Random(3));
         Scene scene = new Scene();
-        for (int i = 0; i < 2000; i++) {
+        for (int i = 0; i < Effort.of(500, 2000, 5000); i++) {
             Proposal proposal = scene.catalog.read(proposals::next);
             Command command = new Command.Propose(proposal);
 

@@ -3,6 +3,7 @@ package dev.lockstep.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.catalog.rocksdb.RocksStore;
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
@@ -14,11 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Everything that commits do is in the journal once, in order, and it says from where on.
 final class JournalTest {
@@ -27,8 +29,12 @@ final class JournalTest {
     @TempDir
     Path directory;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(1, 8, 50));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void theLinesLeadFromEachStateToTheNextAndBack(long seed) {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         Catalog catalog = new Catalog(new MemoryStore());

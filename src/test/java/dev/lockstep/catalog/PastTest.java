@@ -2,6 +2,7 @@ package dev.lockstep.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
@@ -12,14 +13,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The tree of each earlier log index can be read.
 final class PastTest {
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.of(1, 8, 50));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void theTreeIsTheOneOfThatTime(long seed) {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         Catalog catalog = new Catalog(new MemoryStore());

@@ -63,6 +63,25 @@ final class StatusTextTest {
                         + "1  follower       7  at work (2 changes left)\n");
     }
 
+    private static String lastLine(String... builds) {
+        String nodes = IntStream.range(0, builds.length)
+                .mapToObj(number -> """
+                        {"node": "web%d", "role": "follower", "placed": 7, "why": "in step", "note": null, %s}
+                        """.formatted(number + 1, builds[number]))
+                .collect(Collectors.joining(","));
+        return StatusText.of(cluster(nodes), Map.of()).lines().toList().getLast();
+    }
+
+    @Test
+    void buildsAreNamedOnlyWhileTheyDiffer() {
+        String current = "\"version\": \"1.0\", \"commit\": \"0123abcd\"";
+        String older = "\"version\": \"1.0\", \"commit\": null";
+        String unheard = "\"version\": null, \"commit\": null";
+        assertThat(lastLine(current, current, unheard)).startsWith("web3 ");
+        assertThat(lastLine(current, older, current))
+                .isEqualTo("Builds differ: 1.0 (0123abcd) on web1, web3; 1.0 on web2");
+    }
+
     private static String checked(String selfCheck) {
         JsonNode status = JsonMapper.shared().readTree("""
                 {"watch": "ok", "deletionsHalted": null, "pending": 0, "ownersUnset": ""%s}

@@ -6,16 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,18 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// thread acts as another user.
 @SuppressWarnings("restricted") // the system is called itself
 final class ClosedDirectoriesTest {
-    private static final int NOBODY = 65534;
-
-    @SuppressWarnings("restricted") // Java has no call for it
-    private static final MethodHandle SET_USER = Linker.nativeLinker()
-            .downcallHandle(
-                    Linker.nativeLinker().defaultLookup().findOrThrow("setfsuid"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-
     @TempDir
     private Path home;
-
-    private final ExecutorService user = Executors.newSingleThreadExecutor();
 
     @BeforeEach
     void make() throws IOException {
@@ -45,33 +28,14 @@ final class ClosedDirectoriesTest {
         Files.createDirectories(home.resolve("other/moved"));
         Files.writeString(home.resolve("closed/old"), "old");
         Files.writeString(home.resolve("new"), "new");
-        boolean isRoot = (int) Files.getAttribute(home, "unix:uid") == 0;
-        try (Stream<Path> all = Files.walk(home)) {
-            for (Path path : all.toList()) {
-                if (isRoot) {
-                    Files.setAttribute(path, "unix:uid", NOBODY);
-                }
-            }
-        }
+        OrdinaryUser.own(home);
         for (String directory : new String[] {"closed/below", "closed", "other/moved", "other"}) {
             Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString("r-xr-xr-x"));
-        }
-        if (isRoot) {
-            user.execute(() -> becomeNobody());
-        }
-    }
-
-    private static void becomeNobody() {
-        try {
-            int _ = (int) SET_USER.invokeExact(NOBODY);
-        } catch (Throwable failure) {
-            throw new IllegalStateException(failure);
         }
     }
 
     @AfterEach
     void open() throws IOException {
-        user.shutdown();
         for (String directory : new String[] {"closed", "other"}) {
             Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString("rwxr-xr-x"));
         }
@@ -82,13 +46,12 @@ final class ClosedDirectoriesTest {
     }
 
     private void asUser(Act act) throws Exception {
-        user.submit(() -> {
-                    try (NativeFolderRoot root = NativeFolderRoot.open(home)) {
-                        act.on(root);
-                    }
-                    return null;
-                })
-                .get();
+        OrdinaryUser.run(() -> {
+            try (NativeFolderRoot root = NativeFolderRoot.open(home)) {
+                act.on(root);
+            }
+            return null;
+        });
     }
 
     private void assertClosed(String... directories) throws IOException {

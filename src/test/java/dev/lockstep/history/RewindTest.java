@@ -10,6 +10,7 @@ import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.catalog.Past;
 import dev.lockstep.catalog.RandomProposals;
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
 final class RewindTest {
     private static final NodeId REWINDER = new NodeId("rewinder");
     private static final List<NodeId> NODES = List.of(new NodeId("node1"), new NodeId("node2"), new NodeId("node3"));
-    private static final int SEEDS = Integer.getInteger("lockstep.rewinds", 100);
+    private static final int SEEDS = Integer.getInteger("lockstep.rewinds", Effort.of(20, 100, 1000));
     private static final int FIRST = Integer.getInteger("lockstep.firstRewind", 0);
 
     private record State(Content content, Attributes attributes) {}

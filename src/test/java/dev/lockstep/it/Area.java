@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// A directory below the root of every node's folder that one test works in, and the ledger of what it wrote
 /// there.
 final class Area {
-    private static final Duration ARRIVAL = Duration.ofSeconds(20);
+    private static final Duration ARRIVAL = Duration.ofMinutes(1);
 
     private final LocalCluster cluster;
     private final String name;

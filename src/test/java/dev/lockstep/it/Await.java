@@ -1,7 +1,10 @@
 package dev.lockstep.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
@@ -9,12 +12,12 @@ import org.awaitility.pollinterval.IterativePollInterval;
 
 /// Waiting for facts. A look that fails with an exception is a look that saw nothing yet.
 final class Await {
-    /// Each pause is longer than the one before, up to the last: looks take processor time from what is waited
-    /// for.
+    /// Each pause is longer than the one before, about an eighth of the wait so far: looks take processor time
+    /// from what is waited for.
     private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
 
-    private static final Duration LAST_PAUSE = Duration.ofMillis(25);
-    private static final Duration SLACK = Duration.ofMillis(900);
+    private static final Duration LAST_PAUSE = Duration.ofMillis(250);
+    private static final Duration SLACK = Duration.ofMinutes(1);
 
     private Await() {}
 
@@ -28,7 +31,13 @@ final class Await {
 
     /// The fact holds now and for as long as said.
     static void stays(String fact, Duration howLong, Callable<Boolean> look) {
-        patient(fact, howLong.plus(SLACK)).during(howLong).until(look);
+        long endNanos = System.nanoTime() + howLong.toNanos();
+        AtomicBoolean hasHeld = new AtomicBoolean(true);
+        until(fact, howLong.plus(SLACK), () -> {
+            hasHeld.set(look.call());
+            return !hasHeld.get() || System.nanoTime() - endNanos >= 0;
+        });
+        assertThat(hasHeld).as(fact).isTrue();
     }
 
     private static ConditionFactory patient(String fact, Duration atMost) {
@@ -40,7 +49,7 @@ final class Await {
     }
 
     private static Duration next(Duration pause) {
-        Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(LAST_PAUSE) < 0 ? twice : LAST_PAUSE;
+        Duration longer = pause.plus(pause.dividedBy(8)).plusMillis(1);
+        return longer.compareTo(LAST_PAUSE) < 0 ? longer : LAST_PAUSE;
     }
 }

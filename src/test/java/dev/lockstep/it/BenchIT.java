@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +13,6 @@ final class BenchIT {
     @TempDir
     private Path home;
 
-    @Tag("long")
     @Test
     void benchComparesWithTheDiskAloneAndLeavesNothing() throws Exception {
         Shell.Ended bench = Launch.command(home, "bench", "--edits", "5", "--files", "150", "--large", "9");

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -75,7 +75,6 @@ final class CorruptionIT {
 
     // --- one flipped bit ---
 
-    @Tag("long")
     @Test
     void flippedBitInAnyKindOfFileIsRepairedOrRefused() throws Exception {
         tryEach(Stream.of(0.1, 0.5, 0.95)
@@ -85,18 +84,19 @@ final class CorruptionIT {
 
     // --- each kind of file deleted in turn ---
 
-    @Tag("long")
     @Test
     void missingFileOfAnyKindIsRepairedOrRefused() throws Exception {
         tryEach(List.of(Files::delete));
     }
 
     /// What a node has answered for is never taken back here: only the harmed file is put back, after a refusal.
+    /// The kinds of files take the harms in turn; in a soak each takes all.
     private void tryEach(List<Harm> harms) throws Exception {
         victim.kill9();
         List<String> told = new ArrayList<>();
+        int turn = 0;
         for (Path kind : kinds()) {
-            for (Harm harm : harms) {
+            for (Harm harm : Effort.isSoak() ? harms : List.of(harms.get(turn++ % harms.size()))) {
                 Path file = victim.state().resolve(kind);
                 if (Files.exists(file)) {
                     byte[] whole = Files.readAllBytes(file);
@@ -179,7 +179,6 @@ final class CorruptionIT {
 
     /// What a crash can leave: the beginning of a record that nobody was told of.
     @Test
-    @Tag("long")
     void tornLastRecordHeals() throws Exception {
         for (double part : new double[] {0.1, 0.5, 0.99}) {
             victim.kill9();
@@ -193,7 +192,6 @@ final class CorruptionIT {
 
     /// Entries that the node has answered for are gone: it does not vote without them.
     @Test
-    @Tag("long")
     void lostEndOrMiddleOfTheLogIsRefused() throws Exception {
         long applied = killBehindSnapshot();
         Shell.in(cluster.home(), "cp -a '" + victim.state() + "' whole");
@@ -297,7 +295,6 @@ final class CorruptionIT {
     // --- contents ---
 
     @Test
-    @Tag("long")
     void damagedHistoryIsNeverServedAndIsGotAgain() throws Exception {
         byte[] old = new SelfDescribing(area.name(), 1, 90_000).bytes();
         area.write(cluster.node(1), "large", new SelfDescribing("n", 2, 90_001).bytes());

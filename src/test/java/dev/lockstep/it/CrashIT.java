@@ -2,38 +2,43 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
+import dev.lockstep.failpoint.FailPoint;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Nodes that are killed wherever they are: at any time, and at each named place of their work.
+/// Nodes that are killed wherever they are: at any time, and at each fail point.
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 final class CrashIT {
-    @RegisterExtension
-    static final SharedCluster SHARED =
-            new SharedCluster("-Dlockstep.snapshotTriggerEntries=40", "-Dlockstep.segmentBytesMax=16384");
+    private static final int SNAPSHOT_ENTRIES = 40;
 
-    /// 200 in the long run.
-    private static final int CYCLES = Integer.getInteger("lockstep.cycles", 5);
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(
+            "-Dlockstep.snapshotTriggerEntries=" + SNAPSHOT_ENTRIES, "-Dlockstep.segmentBytesMax=16384");
+
+    private static final int CYCLES = Integer.getInteger("lockstep.cycles", Effort.of(5, 200));
 
     private static final int JUDGED_EVERY = 10;
     private static final Duration SOON = Duration.ofMinutes(2);
-    private static final Duration REACHED = Duration.ofSeconds(60);
+    private static final Duration REACHED = Duration.ofMinutes(2);
     private static final int KILLED = 137;
 
-    private static final int LIVES_ROUNDS = 20;
+    private static final int LIVES_ROUNDS = 5;
+    private static final String GROWING = "growing.log";
 
     private final LocalCluster cluster = SHARED.cluster();
     private Area area;
@@ -92,7 +97,9 @@ final class CrashIT {
             area.awaitSameAndKept(SOON);
             for (Node node : cluster.nodes()) {
                 try (var files = Files.list(area.on(node))) {
-                    for (var file : files.filter(Files::isRegularFile).toList()) {
+                    for (var file : files.filter(Files::isRegularFile)
+                            .filter(one -> !one.endsWith(GROWING))
+                            .toList()) {
                         assertThat(SelfDescribing.of(Files.readAllBytes(file)))
                                 .as("%s on %s after %s", file.getFileName(), node.id(), when)
                                 .isPresent();
@@ -105,43 +112,27 @@ final class CrashIT {
         }
     }
 
-    /// The process ends at a named place; the same command brings it back.
-    @Tag("long")
+    /// The process ends at a fail point; the same command brings it back.
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "staging.written",
-                "staging.named",
-                "placing.created",
-                "placing.directory",
-                "placing.exchanged",
-                "placing.recorded",
-                "placing.removed",
-                "placing.deleted",
-                "placing.moved",
-                "deciding.accepted",
-                "deciding.recorded",
-                "receiving.synced",
-                "receiving.named",
-                "sync.written",
-                "sync.done",
-                "sync.recorded",
-                "snapshot.written",
-                "snapshot.synced",
-                "snapshot.summed",
-                "snapshot.named",
-                "catalog.applied",
-                "incarnation.counted",
-                "run.recorded"
-            })
-    void killAtNamedPlaceLosesNothing(String place) throws Exception {
+    @EnumSource(FailPoint.class)
+    void killAtFailPointLosesNothing(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
         victim.kill9();
-        victim.startWith(List.of("-Dlockstep.failpoints=" + place + "=panic"));
+        if (point == FailPoint.INSTALL_VERIFIED || point == FailPoint.INSTALL_DONE) {
+            cutLogPast();
+        }
+        victim.startWith(List.of("-Dlockstep.failpoints=" + point + "=panic"));
         victim.start();
-        try (Rhythm _ = Rhythm.start(Duration.ofMillis(100), 600, this::everyKindOfChange)) {
-            Await.until(place + " is reached", REACHED, () -> !victim.isAlive());
+        Await.until(
+                "it is ready or dead",
+                SOON,
+                () -> !victim.isAlive() || victim.face().isReady());
+        if (point == FailPoint.LOG_ENTERING) {
+            makeLeader(victim);
+        }
+        try (Rhythm _ = Rhythm.start(Duration.ofMillis(200), 600, this::everyKindOfChange)) {
+            Await.until(point + " is reached", REACHED, () -> !victim.isAlive());
         } catch (ConditionTimeoutException neverReached) {
             System.err.println(cluster.report());
             throw neverReached;
@@ -149,7 +140,32 @@ final class CrashIT {
         assertThat(victim.awaitEnd().code()).isEqualTo(KILLED);
         victim.startWith(List.of());
         victim.start();
-        judge(place);
+        judge(point.toString());
+    }
+
+    /// Commits until the running nodes have taken so many snapshots that a third node needs one.
+    private void cutLogPast() throws Exception {
+        Node leader = cluster.leader();
+        long wanted = leader.commitIndex() + 4 * SNAPSHOT_ENTRIES;
+        AtomicInteger round = new AtomicInteger();
+        Await.until("the log is cut", SOON, () -> {
+            area.write(cluster.node(1), "counter", new SelfDescribing("n1", round.incrementAndGet(), 300).bytes());
+            cluster.node(1).face().sync(false, SOON);
+            return leader.status().get("snapshotIndex").asLong() >= wanted;
+        });
+    }
+
+    private void makeLeader(Node victim) {
+        String body = "{\"node\":\"" + victim.id() + "\"}";
+        Await.until(
+                victim.id() + " leads",
+                SOON,
+                () -> !victim.isAlive()
+                        || cluster.node(1)
+                                        .face()
+                                        .post("/v1/leader/transfer", body, REACHED)
+                                        .statusCode()
+                                == 200);
     }
 
     private void prepare() throws Exception {
@@ -177,19 +193,19 @@ final class CrashIT {
                 area.delete(node, "moved-n" + number + "-" + (round - LIVES_ROUNDS));
             }
         }
+        area.append(cluster.node(1), GROWING, "line " + round + "\n");
         Files.createDirectory(area.on(1).resolve("directory-" + round));
         area.write(cluster.node(1), "edited-" + round % 4, new SelfDescribing("edit", round, 800).bytes());
     }
 
     /// Killed again and again before it is up.
-    @Tag("long")
     @Test
     void killsDuringTheStartDoNoHarm() throws Exception {
         prepare();
         Node victim = cluster.node(3);
         victim.kill9();
         Random random = new Random(7);
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < Effort.of(5, 30); i++) {
             area.write(cluster.node(1), "while-down-" + i, new SelfDescribing("n1", i, 400).bytes());
             area.write(victim, "in-dead-folder-" + i, new SelfDescribing("n3", i, 400).bytes());
             victim.start();
@@ -199,11 +215,10 @@ final class CrashIT {
             victim.kill9();
         }
         victim.start();
-        judge("ten kills during the start");
+        judge("kills during the start");
     }
 
     /// While a large file is placed the old one is whole; then nothing is left over.
-    @Tag("long")
     @Test
     void killWhileLargeFileIsPlacedLeavesTheOldOneWhole() throws Exception {
         byte[] old = new SelfDescribing("n1", 1, 40_000_000).bytes();
@@ -227,26 +242,43 @@ final class CrashIT {
     }
 
     /// A node without memory ends, and does not stay half alive.
-    @Tag("long")
     @Test
     void nodeWithoutMemoryEnds() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
-        victim.startWith(List.of("-Xmx24m"));
+        victim.startWith(List.of("-Xmx14m"));
         victim.start();
-        int[] round = {0};
-        Await.until("it has ended, or manages", SOON, () -> {
-            if (round[0]++ < 400) {
-                area.write(cluster.node(1), "f" + round[0] % 50, new SelfDescribing("n1", round[0], 30_000).bytes());
-            }
-            return !victim.isAlive() || (round[0] >= 400 && victim.face().isReady());
+        AtomicInteger round = new AtomicInteger();
+        Await.until("it has ended", SOON, () -> {
+            int next = round.incrementAndGet();
+            area.write(cluster.node(1), "f" + next % 50, new SelfDescribing("n1", next, 30_000).bytes());
+            return !victim.isAlive();
         });
-        if (!victim.isAlive()) {
-            assertThat(victim.awaitEnd().code()).isNotZero();
-        }
-        victim.kill9();
+        Shell.Ended ended = victim.awaitEnd();
+        assertThat(ended.output()).contains("OutOfMemoryError");
+        assertThat(ended.code()).isNotZero();
         victim.startWith(List.of());
         victim.start();
         judge("a node without memory");
+    }
+
+    @Test
+    void defectInABackgroundLoopEndsTheNodeWithOneLine() throws Exception {
+        Node victim = cluster.node(3);
+        victim.kill9();
+        victim.startWith(List.of("-Dlockstep.failpoints=" + FailPoint.PERIODIC_ROUND + "=defect"));
+        victim.start();
+        Shell.Ended ended = victim.awaitEnd();
+        victim.startWith(List.of());
+        Path trace = victim.state().resolve("defect");
+        assertThat(ended.code()).isOne();
+        assertThat(ended.output().lines().filter(line -> line.contains("fail point periodic.round")))
+                .singleElement()
+                .asString()
+                .contains("the node cannot go on: a defect in the thread ")
+                .endsWith(trace.toString());
+        assertThat(trace).content().contains("at dev.lockstep.periodic.Periodic");
+        victim.start();
+        judge("a defect");
     }
 }

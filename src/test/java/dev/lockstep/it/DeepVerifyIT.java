@@ -12,14 +12,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 /// Bytes of users' files that went bad below the stamps. The folders lie in memory, where that can be done without
 /// being root, see [Decay].
-@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class DeepVerifyIT {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -38,24 +36,28 @@ final class DeepVerifyIT {
         cluster.close();
     }
 
-    /// Once all nodes agree on the files, which nothing has touched since.
-    private void spoil(List<Path> files) throws Exception {
+    /// Once all nodes agree on the files. Their nodes are down meanwhile: the end of a mapping is an event, and
+    /// after an event a node rightly takes other bytes for an edit.
+    ///
+    /// @param names of files in the folder of each of the nodes
+    private void spoil(List<Node> nodes, String... names) throws Exception {
         List<Decay> decays = new ArrayList<>();
         try {
-            for (Path file : files) {
-                decays.add(new Decay(file));
-            }
-            for (Node node : cluster.nodes()) {
-                node.face().scan(Duration.ofSeconds(10));
+            for (Node node : nodes) {
+                for (String name : names) {
+                    decays.add(new Decay(node.folder().resolve(name)));
+                }
+                node.face().scan(SOON);
             }
             cluster.awaitSame(SOON);
+            for (Node node : nodes) {
+                node.term();
+            }
             for (Decay decay : decays) {
                 decay.spoil(100);
             }
         } finally {
-            for (Decay decay : decays) {
-                decay.close();
-            }
+            decays.forEach(Decay::close);
         }
     }
 
@@ -67,8 +69,8 @@ final class DeepVerifyIT {
         Files.writeString(cluster.node(1).folder().resolve("small"), "small ".repeat(200));
         Files.writeString(cluster.node(1).folder().resolve("other"), "untouched");
         cluster.awaitSame(SOON);
-        spoil(List.of(second.folder().resolve("large"), second.folder().resolve("small")));
-        long index = second.commitIndex();
+        spoil(List.of(second), "large", "small");
+        cluster.startAll();
         assertThat(second.face().scan(Duration.ofSeconds(20)).statusCode()).isEqualTo(200);
         JsonNode shallow = cluster.node(1).face().verify(false);
         assertThat(shallow.get("same").asBoolean()).as("stamps tell nothing").isTrue();
@@ -88,7 +90,8 @@ final class DeepVerifyIT {
             assertThat(node.folder().resolve("small")).hasContent("small ".repeat(200));
         }
         cluster.awaitSame(SOON);
-        assertThat(second.commitIndex()).isEqualTo(index);
+        assertThat(second.face().history("large").get("revisions")).hasSize(1);
+        assertThat(second.face().history("small").get("revisions")).hasSize(1);
 
         JsonNode again = second.face().verify(true);
         assertThat(again.get("same").asBoolean()).as(again.toString()).isTrue();
@@ -103,11 +106,12 @@ final class DeepVerifyIT {
     void fileThatIsDamagedEverywhereIsReported() throws Exception {
         Files.writeString(cluster.node(1).folder().resolve("f"), "content ".repeat(10_000));
         cluster.awaitSame(SOON);
-        spoil(cluster.nodes().stream().map(node -> node.folder().resolve("f")).toList());
+        spoil(cluster.nodes(), "f");
         String spoilt = Files.readString(cluster.node(3).folder().resolve("f"));
         for (Node node : cluster.nodes()) {
             dropCopies(node);
         }
+        cluster.startAll();
         Shell.Ended ended = Launch.command(
                 cluster.home(),
                 "verify",
@@ -125,8 +129,7 @@ final class DeepVerifyIT {
     }
 
     /// What history still has of it goes; a content of this size is not in the log either.
-    private void dropCopies(Node node) throws Exception {
-        node.term();
+    private static void dropCopies(Node node) throws Exception {
         for (String part : List.of("history", "staged")) {
             try (var kept = Files.list(node.state().resolve(part))) {
                 for (Path path : kept.toList()) {
@@ -134,7 +137,5 @@ final class DeepVerifyIT {
                 }
             }
         }
-        node.start();
-        cluster.awaitReady(node);
     }
 }

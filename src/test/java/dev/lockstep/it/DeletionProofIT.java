@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,7 +50,6 @@ final class DeletionProofIT {
     }
 
     /// The folder is renamed away, then a directory, then a symlink stands in its place; then it is back.
-    @Tag("long")
     @Test
     void folderThatIsReplacedWhileTheNodeRunsDeletesNothing() throws Exception {
         Node first = cluster.node(1);
@@ -77,7 +75,6 @@ final class DeletionProofIT {
     }
 
     /// The mount is missing at the start.
-    @Tag("long")
     @Test
     void nodeWhoseFolderIsEmptyAndWithoutMarkerDoesNotStart() throws Exception {
         Node first = cluster.node(1);
@@ -126,7 +123,6 @@ final class DeletionProofIT {
     }
 
     /// What is seen as it happens needs no word.
-    @Tag("long")
     @Test
     void massDeletionUnderTheEyesOfTheNodeIsReplicatedAndCanBeUndone() throws Exception {
         Shell.in(cluster.node(2).folder(), "cd d && for i in $(seq 0 199); do rm f$i; done");
@@ -145,7 +141,6 @@ final class DeletionProofIT {
     }
 
     /// Needs root: the file system goes while the node runs, and comes back.
-    @Tag("long")
     @Test
     void fileSystemUnmountedWhileTheNodeRunsDeletesNothing() throws Exception {
         cluster.nodes().forEach(DeletionProofIT::end);

@@ -1,5 +1,6 @@
 package dev.lockstep.it;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -13,11 +14,11 @@ import java.util.List;
 /// @param home  the directory it was started in; its folders are in `data`
 /// @param ports the options that name its ports
 record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> nodes) implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofMinutes(1);
+    private static final Duration START_MAX = Duration.ofMinutes(3);
 
     static Demo start(Path home) throws IOException {
-        FreePorts free = new FreePorts();
-        return start(home, List.of("--raft-port", "" + free.nextRange(3), "--http-port", "" + free.nextRange(3)));
+        return start(
+                home, List.of("--raft-port", "" + FreePorts.nextRange(3), "--http-port", "" + FreePorts.nextRange(3)));
     }
 
     /// Ctrl-C, and the same command again.
@@ -55,7 +56,9 @@ record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> 
 
     @Override
     public void close() {
-        process.destroyForcibly();
         nodes.forEach(ProcessHandle::destroyForcibly);
+        // Else they may write to the directory that the test is deleting.
+        Await.until("the nodes have ended", START_MAX, () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+        process.destroyForcibly();
     }
 }

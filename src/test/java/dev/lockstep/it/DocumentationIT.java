@@ -14,13 +14,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Types the commands of the pages, beside a running demo or on a server of its own.
-@Order(Launch.LONG)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class DocumentationIT {
     private static final Path CHECKOUT = Path.of("").toAbsolutePath();

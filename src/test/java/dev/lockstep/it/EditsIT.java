@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,7 +60,6 @@ final class EditsIT {
         area.assertContent("at-follower.log", lines.toString());
     }
 
-    @Tag("long")
     @Test
     void lastOfTwoQuickVersionsStaysEverywhere() throws Exception {
         Area area = SHARED.area();
@@ -120,7 +118,6 @@ final class EditsIT {
         area.assertContent("f", new SelfDescribing("node1", 50, 1_000_049).bytes());
     }
 
-    @Tag("long")
     @Test
     void filesOfAllSizesArriveFromEachFollower() throws Exception {
         Area area = SHARED.area();
@@ -142,7 +139,6 @@ final class EditsIT {
     }
 
     @Test
-    @Tag("long")
     void oddSizesZeroBlocksAndTwinsArriveWhole() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();

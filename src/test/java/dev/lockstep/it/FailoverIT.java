@@ -2,19 +2,17 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Leaders and majorities that go away and come back.
-@Order(Launch.LONG)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FailoverIT {
     @RegisterExtension
@@ -22,12 +20,11 @@ final class FailoverIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    private static final int KILLS = Load.of(1, 3);
+    private static final int KILLS = Effort.of(1, 3);
 
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    @Tag("long")
     void everyNodeCanWriteAfterTheOldLeaderIsBack() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
@@ -92,7 +89,6 @@ final class FailoverIT {
     }
 
     @Test
-    @Tag("long")
     void filesWrittenDuringTheElectionAllArrive() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
@@ -111,7 +107,6 @@ final class FailoverIT {
         area.assertPaths(paths);
     }
 
-    @Tag("long")
     @Test
     void streamOfFilesOutlivesTheLeader() throws Exception {
         Area area = SHARED.area();
@@ -131,7 +126,6 @@ final class FailoverIT {
         area.assertPaths(paths);
     }
 
-    @Tag("long")
     @Test
     void leaderThatStoodStillAcceptsWhatHappenedMeanwhile() throws Exception {
         Area area = SHARED.area();

@@ -1,9 +1,12 @@
 package dev.lockstep.it;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 
 /// How long a cluster takes to go on when its leader is killed: from the kill until a file written on one survivor
 /// at that moment stands on the other.
@@ -31,7 +34,11 @@ final class FailoverMeasurement {
         leader.kill9();
         long killed = System.nanoTime();
         area.write(writer, "probe" + number, "probe " + number);
-        area.awaitContent(reader, "probe" + number, "probe " + number);
+        Path arriving = area.on(reader).resolve("probe" + number);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> Files.exists(arriving));
         Duration taken = Duration.ofNanos(System.nanoTime() - killed);
         leader.start();
         cluster.awaitReady();

@@ -2,18 +2,16 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/// How soon a cluster goes on without its leader.
-@Isolated("other tests would take processor time from the nodes")
+/// How soon a cluster goes on without its leader. `./test` runs a `*TimeIT` while no other test runs.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FailoverTimeIT {
     @RegisterExtension
@@ -21,12 +19,11 @@ final class FailoverTimeIT {
 
     /// The bound is two seconds at the 99th percentile; a loaded build machine is given more.
     @Test
-    @Tag("long")
     void nextEditStandsOnBothSurvivorsSoonAfterTheLeaderIsKilled() throws Exception {
         Area area = SHARED.area();
         FailoverMeasurement measurement = new FailoverMeasurement(SHARED.cluster(), area);
         List<Duration> taken = new ArrayList<>();
-        for (int round = 0; round < Load.of(3, 5); round++) {
+        for (int round = 0; round < Effort.of(3, 5); round++) {
             taken.add(measurement.round(round));
         }
         System.out.println("leader killed, next edit on both survivors: " + taken);

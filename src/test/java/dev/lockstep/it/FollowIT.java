@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.FileSystemException;
@@ -17,8 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -27,7 +26,6 @@ import tools.jackson.databind.json.JsonMapper;
 /// A follower that builds a tree of its own from the changes alone, while nodes are killed and it goes from one to the
 /// other: what it has is the folder.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Order(Launch.LONG)
 final class FollowIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -38,15 +36,13 @@ final class FollowIT {
     private int lines;
 
     @Test
-    @Tag("long")
     void aFollowerMissesNothing() throws Exception {
-        follow(Integer.getInteger("lockstep.changes", 1_500));
+        follow(Integer.getInteger("lockstep.changes", Effort.of(600, 1_500)));
     }
 
     @Test
-    @Tag("long")
     void aFollowerMissesNothingForLong() throws Exception {
-        follow(20_000);
+        follow(Effort.of(3_000, 20_000));
     }
 
     private void follow(int changes) throws Exception {

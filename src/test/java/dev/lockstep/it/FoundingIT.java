@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,7 +61,6 @@ final class FoundingIT {
 
     /// Decision 13 of the design: founding waits for all and survives a kill.
     @Test
-    @Tag("long")
     void foundingWaitsForAllAndSurvivesKill() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3);
                 var _ = new Report(cluster)) {
@@ -84,7 +83,6 @@ final class FoundingIT {
     }
 
     @Test
-    @Tag("long")
     void nodeWithoutItsStateIsRefusedUntilItIsReplaced() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node first = cluster.node(1);
@@ -119,7 +117,6 @@ final class FoundingIT {
     }
 
     /// Before the others have elected a new leader.
-    @Tag("long")
     @Test
     void leaderThatIsLostCanBeReplacedAtOnce() throws Exception {
         LocalCluster cluster = SHARED.cluster();
@@ -143,9 +140,8 @@ final class FoundingIT {
         Node first = cluster.node(1);
         List<String> again = new ArrayList<>(first.arguments());
         assertRefused(cluster, again, "node1");
-        FreePorts ports = new FreePorts();
-        again.set(again.indexOf("--peers") + 1, "node1=127.0.0.1:" + ports.next());
-        again.set(again.indexOf("--http") + 1, "127.0.0.1:" + ports.next());
+        again.set(again.indexOf("--peers") + 1, "node1=127.0.0.1:" + FreePorts.next());
+        again.set(again.indexOf("--http") + 1, "127.0.0.1:" + FreePorts.next());
         assertRefused(cluster, again, "node1");
         String other = cluster.home().resolve("other-state").toString();
         assertRefused(
@@ -159,9 +155,9 @@ final class FoundingIT {
                         "--state",
                         other,
                         "--peers",
-                        "stranger=127.0.0.1:" + ports.next(),
+                        "stranger=127.0.0.1:" + FreePorts.next(),
                         "--http",
-                        "127.0.0.1:" + ports.next()),
+                        "127.0.0.1:" + FreePorts.next()),
                 first.folder().toString());
         assertRefused(
                 cluster,
@@ -190,14 +186,13 @@ final class FoundingIT {
     void takenPortIsNamedAndItsOwnerIsLeftAlone() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1);
                 ServerSocket owner = new ServerSocket()) {
-            FreePorts ports = new FreePorts();
-            int taken = ports.next();
+            int taken = FreePorts.next();
             owner.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), taken));
             Path folder = Files.createDirectory(cluster.home().resolve("folder"));
             Files.writeString(folder.resolve("f"), "stays");
             for (boolean isHttp : new boolean[] {true, false}) {
-                int raft = isHttp ? ports.next() : taken;
-                int http = isHttp ? taken : ports.next();
+                int raft = isHttp ? FreePorts.next() : taken;
+                int http = isHttp ? taken : FreePorts.next();
                 Shell.Ended ended = Launch.command(
                         cluster.home(),
                         "node",
@@ -221,7 +216,7 @@ final class FoundingIT {
     @Test
     void addressBeyondLoopbackIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1)) {
-            int port = new FreePorts().next();
+            int port = FreePorts.next();
             String folder = cluster.node(1).folder().toString();
             assertRefused(
                     cluster,

@@ -12,8 +12,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// What stood at a path before: told, read and brought back.
-@Order(Launch.LONG)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class HistoryIT {
     @RegisterExtension
@@ -262,7 +259,6 @@ final class HistoryIT {
 
     /// What programs overwrote on all nodes but one is copied on until a majority holds it.
     @Test
-    @Tag("long")
     void whatOneNodeAloneHoldsIsCopiedOn() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
@@ -291,7 +287,6 @@ final class HistoryIT {
 
     /// No node has it when programs overwrite it everywhere at once; that is said.
     @Test
-    @Tag("long")
     void whatProgramsOverwroteEverywhereIsReportedAsGone() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";

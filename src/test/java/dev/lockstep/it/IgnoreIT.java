@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -172,7 +171,6 @@ final class IgnoreIT {
     }
 
     @Test
-    @Tag("long")
     void deletedDirectoryStaysWhereItHoldsIgnoredEntries() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "*.own\n");
@@ -228,7 +226,6 @@ final class IgnoreIT {
 
     /// The rules come to a node that was down, together with what other nodes did under them.
     @Test
-    @Tag("long")
     void nodeThatWasAwayLeavesAloneWhatBecameIgnoredMeanwhile() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "");

@@ -1,6 +1,7 @@
 package dev.lockstep.it;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +20,10 @@ final class Launch {
                     System.getProperty("lockstep.it.flags", "").split(" ", -1))
             .filter(flag -> !flag.isEmpty())
             .toList();
-    /// The order of classes that take longest: they begin first, so that no core is idle while the last one ends.
-    static final int LONG = 1;
+
+    /// Takes those flags back, for tests of large files: the quick compiler alone hashes at a tenth of the speed.
+    static final List<String> BOTH_COMPILERS =
+            List.of("-XX:TieredStopAtLevel=4", "-XX:+UnlockDiagnosticVMOptions", "-XX:+AOTReplayTraining");
 
     private Launch() {}
 
@@ -34,7 +37,9 @@ final class Launch {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String kind = List.of("node", "init", "join").contains(arguments.getFirst()) ? "node" : "command";
         command.add("@" + BUILT.resolve(kind + ".options"));
-        command.add("-XX:AOTCache=" + BUILT.resolve(kind + ".aot"));
+        if (Files.exists(BUILT.resolve(kind + ".aot"))) {
+            command.add("-XX:AOTCache=" + BUILT.resolve(kind + ".aot"));
+        }
         command.addAll(FLAGS);
         command.addAll(flags);
         command.addAll(List.of("-cp", BUILT.resolve("lockstep.jar").toString(), MAIN));

@@ -9,13 +9,11 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Files that the file system, the kernel or an administrator treats in a special way.
-@Tag("long")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class LimitsIT {
     @RegisterExtension

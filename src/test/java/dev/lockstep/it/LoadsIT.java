@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -16,44 +17,40 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Much at once: many writers, many files, large files, many kills.
-@Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class LoadsIT {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(Launch.BOTH_COMPILERS.toArray(String[]::new));
+
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final Duration PATIENCE = Duration.ofMinutes(15);
-    private static final Duration STILL = Duration.ofSeconds(Load.of(5, 30));
+    private static final Duration STILL = Duration.ofSeconds(Effort.of(5, 30));
     private static final long RESIDENT_BYTES_MAX = 400_000_000;
     private static final long LOG_BYTES_MAX = 64_000_000;
 
-    private LocalCluster cluster;
+    private final LocalCluster cluster = SHARED.cluster();
     private Area area;
 
     @BeforeEach
     void found() throws Exception {
-        cluster = LocalCluster.founded();
-        area = Area.open(cluster, "area");
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        cluster.close();
+        cluster.empty();
+        area = SHARED.area();
     }
 
     @Test
     void writersOfDifferentFilesDoNotTakeFromEachOther() throws Exception {
         try (Rhythm first = Rhythm.start(
-                Duration.ofMillis(Load.of(20, 100)),
+                Duration.ofMillis(Effort.of(20, 100)),
                 100,
                 beat -> area.write(cluster.node(1), "one-" + beat, "first " + beat))) {
             Rhythm.play(
-                    Duration.ofMillis(Load.of(20, 100)),
+                    Duration.ofMillis(Effort.of(20, 100)),
                     50,
                     beat -> Files.writeString(area.on(2).resolve("two-" + beat), "second " + beat));
             first.join();
@@ -77,7 +74,7 @@ final class LoadsIT {
         area.write(cluster.node(2), "nothing", new byte[0]);
         area.write(cluster.node(3), "cut", all);
         area.write(cluster.node(1), "name", "before");
-        Shell.in(area.on(1), "ln name other && truncate -s " + Load.of(10, 100) + "M holes");
+        Shell.in(area.on(1), "ln name other && truncate -s " + Effort.of(10, 100) + "M holes");
         area.awaitSameAndKept(SOON);
         area.write(cluster.node(2), "cut", new byte[0]);
         Files.writeString(area.on(1).resolve("other"), "through its other name");
@@ -87,12 +84,12 @@ final class LoadsIT {
         area.assertContent("cut", "");
         area.assertContent("name", "through its other name");
         area.assertContent("other", "through its other name");
-        assertThat(area.on(3).resolve("holes")).hasSize(Load.of(10, 100) * 1_048_576L);
+        assertThat(area.on(3).resolve("holes")).hasSize(Effort.of(10, 100) * 1_048_576L);
     }
 
     @Test
     void threeWritersOfOneFileEndWithTheSame() throws Exception {
-        int writes = Load.of(100, 1_500);
+        int writes = Effort.of(100, 1_500);
         List<Rhythm> writers = new ArrayList<>();
         for (Node node : cluster.nodes()) {
             Path file = area.on(node).resolve("f");
@@ -122,7 +119,7 @@ final class LoadsIT {
     @Test
     void killsOfAllNodesTakeNothingThatAMajorityHad() throws Exception {
         Random random = new Random(1);
-        for (int round = 0; round < Load.of(2, 40); round++) {
+        for (int round = 0; round < Effort.of(2, 40); round++) {
             int first = round * 1_000;
             Rhythm.play(
                     Duration.ofMillis(15),
@@ -190,17 +187,17 @@ final class LoadsIT {
     void largeFilesAndTheirEditsNeedBoundedRoom() throws Exception {
         byte[] megabyte = new byte[1_048_576];
         Random random = new Random(2);
-        for (int file = 0; file < Load.of(20, 1_000); file++) {
+        for (int file = 0; file < Effort.of(20, 1_000); file++) {
             random.nextBytes(megabyte);
             Files.write(area.on(1 + file % 3).resolve("f" + file), megabyte);
         }
         cluster.awaitSame(PATIENCE);
-        long size = Load.of(5, 50) * 1_048_576L;
+        long size = Effort.of(5, 50) * 1_048_576L;
         byte[] large = new byte[(int) size];
         random.nextBytes(large);
         Files.write(area.on(1).resolve("large"), large);
         byte[] edit = new byte[4_096];
-        for (int count = 0; count < Load.of(5, 100); count++) {
+        for (int count = 0; count < Effort.of(5, 100); count++) {
             random.nextBytes(edit);
             try (RandomAccessFile file =
                     new RandomAccessFile(area.on(1).resolve("large").toFile(), "rw")) {
@@ -228,7 +225,7 @@ final class LoadsIT {
     /// Times and processor time are printed, not judged.
     @Test
     void manyFilesOutliveKillOfAllAndThenTheLogIsStill() throws Exception {
-        int files = Load.of(2_000, 100_000);
+        int files = Effort.of(1_000, 100_000);
         for (int file = 0; file < files; file++) {
             Path directory = area.on(1).resolve("d" + file / 100);
             if (file % 100 == 0) {

@@ -1,5 +1,6 @@
 package dev.lockstep.it;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -55,18 +56,21 @@ final class LocalCluster implements AutoCloseable {
 
     /// @param homes of the nodes, one each: what is in them stays
     static LocalCluster onHomes(List<Path> homes) throws IOException {
-        return planned(Files.createTempDirectory("lockstep-it").toRealPath(), homes, List.of());
+        return onHomes(homes, List.of());
+    }
+
+    static LocalCluster onHomes(List<Path> homes, List<String> flags) throws IOException {
+        return planned(Files.createTempDirectory("lockstep-it").toRealPath(), homes, flags);
     }
 
     private static LocalCluster planned(Path home, List<Path> homes, List<String> flags) throws IOException {
         int size = homes.size();
-        FreePorts ports = new FreePorts();
         String peers = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> "node" + number + "=127.0.0.1:" + ports.next())
+                .mapToObj(number -> "node" + number + "=127.0.0.1:" + FreePorts.next())
                 .collect(Collectors.joining(","));
         List<Node> nodes = new ArrayList<>();
         for (int number = 1; number <= size; number++) {
-            Node node = new Node(homes.get(number - 1), "node" + number, peers, "127.0.0.1:" + ports.next(), flags);
+            Node node = new Node(homes.get(number - 1), "node" + number, peers, "127.0.0.1:" + FreePorts.next(), flags);
             Files.createDirectories(node.folder());
             nodes.add(node);
         }
@@ -116,6 +120,13 @@ final class LocalCluster implements AutoCloseable {
             }
         }
         awaitReady();
+    }
+
+    /// A stopped node takes no processor time from other tests.
+    void stopAll() throws IOException, InterruptedException {
+        for (Node node : running()) {
+            node.stop();
+        }
     }
 
     void contAll() throws IOException, InterruptedException {
@@ -220,10 +231,7 @@ final class LocalCluster implements AutoCloseable {
             before.add(TreeImage.stampsOf(node.folder()));
         }
         long started = System.nanoTime();
-        Await.until(
-                "a moment has passed",
-                UNTOUCHED.multipliedBy(10),
-                () -> System.nanoTime() - started > UNTOUCHED.toNanos());
+        Await.until("a moment has passed", START_PATIENCE, () -> System.nanoTime() - started > UNTOUCHED.toNanos());
         List<TreeImage> images = images();
         for (int i = 0; i < images.size(); i++) {
             Set<Map.Entry<String, String>> touched =

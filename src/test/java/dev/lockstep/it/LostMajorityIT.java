@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 final class LostMajorityIT {
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    @Tag("long")
     @Test
     void nodeThatIsLeftGoesOnAloneWithAllItHas() throws Exception {
         try (LocalCluster cluster = LocalCluster.founded()) {

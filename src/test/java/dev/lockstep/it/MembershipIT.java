@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,14 +15,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Servers that come, go, move and are cut off, while people work in their folders.
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class MembershipIT {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -98,7 +97,7 @@ final class MembershipIT {
 
     @Test
     void serverWithFilesOfItsOwnJoinsWhileOthersWrite() throws Exception {
-        int files = Load.of(1_000, 10_000);
+        int files = Effort.of(1_000, 10_000);
         Server four = servers.add();
         Ledger ledger = new Ledger();
         for (int i = 0; i < files; i++) {

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +48,6 @@ final class MountsIT {
         Shell.in(HERE, "chmod -R u+w '" + home + "' && rm -rf '" + home + "'");
     }
 
-    @Tag("long")
     @Test
     void clusterOnTmpfs() throws Exception {
         clusterOn("mount -t tmpfs -o size=200m tmpfs .");
@@ -57,14 +55,12 @@ final class MountsIT {
     }
 
     /// It has no extended attributes.
-    @Tag("long")
     @Test
     void clusterOnRamfs() throws Exception {
         clusterOn("mount -t ramfs ramfs .");
         assertThat(cluster.node(1).folder().resolve(".lockstep/marker")).isRegularFile();
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"mkfs.ext4 -q", "mkfs.xfs -q", "mkfs.btrfs -q"})
     void clusterOnDisks(String maker) throws Exception {
@@ -76,7 +72,6 @@ final class MountsIT {
     }
 
     /// As in a container: some of the files come from a lower layer.
-    @Tag("long")
     @Test
     void clusterOnOverlay() throws Exception {
         clusterOn("mkdir -p ../lower/below/deep ../upper ../work"
@@ -192,7 +187,6 @@ final class MountsIT {
 
     /// On one server the photos are on a disk of their own, which is not always there.
     @Test
-    @Tag("long")
     void directoryOnADiskOfItsOwn() throws Exception {
         Path image = photosOnADisk();
         Node first = cluster.node(1);
@@ -235,7 +229,6 @@ final class MountsIT {
     }
 
     /// Whatever was on its way to the disk, or from it, is there afterwards.
-    @Tag("long")
     @Test
     void killsBetweenFolderAndDiskLoseNothing() throws Exception {
         photosOnADisk();
@@ -331,7 +324,6 @@ final class MountsIT {
 
     /// What an administrator is told when a folder has been given a disk of its own.
     @Test
-    @Tag("long")
     void folderThatMovesToAnotherFileSystemTakesItsHistoryAlong() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("home1"))));
         Node node = cluster.node(1);

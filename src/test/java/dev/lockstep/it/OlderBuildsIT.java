@@ -1,7 +1,9 @@
 package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.model.Build;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,15 +12,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What older builds stored. Each archive is what one node of that commit left on disk, folder and state directory.
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
+/// Released builds in one cluster with this one, and what they stored.
+/// Each archive is what one node of that commit left on disk, folder and state directory.
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class OlderBuildsIT {
+    /// It has no journal, and reads the first format of the log alone.
+    private static final String FIRST_RELEASE = "6587a63";
+
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @ParameterizedTest
@@ -60,14 +65,54 @@ final class OlderBuildsIT {
         }
     }
 
-    /// `-Dlockstep.older=DIRECTORY` names the `target` of an older build, from before there was a journal.
+    /// Files from both builds arrive, the members say who runs which, and the upgraded node has its history.
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_RELEASE, "5d2dfcd", "b8556545"})
+    void releasedBuildWorksWithThisOneAndIsUpgraded(String commit) throws Exception {
+        try (LocalCluster cluster = LocalCluster.planned(3)) {
+            Node older = cluster.node(1);
+            older.startUnder(as(commit));
+            cluster.startAll();
+            for (int version = 1; version <= 2; version++) {
+                for (Node node : cluster.nodes()) {
+                    Files.write(
+                            node.folder().resolve("small-" + node.id()),
+                            new SelfDescribing(node.id(), version, 500).bytes());
+                    Files.write(
+                            node.folder().resolve("large-" + node.id()),
+                            new SelfDescribing(node.id(), version, 2_000_000).bytes());
+                }
+                cluster.awaitSame(SOON);
+            }
+            Await.untilAsserted(
+                    "the builds are named",
+                    SOON,
+                    () -> assertThat(status(cluster))
+                            .containsPattern(
+                                    "Builds differ: \\S+ on node1; \\Q" + Build.TEXT + "\\E on node2, node3\n"));
+
+            older.term();
+            cluster.startAll();
+            cluster.awaitSame(SOON);
+            assertThat(whatHappened(older, "large-node2")).containsExactly("edited", "created");
+            Await.untilAsserted(
+                    "the builds are the same",
+                    SOON,
+                    () -> assertThat(status(cluster)).contains("node1").doesNotContain("Builds"));
+        }
+    }
+
+    private static String status(LocalCluster cluster) throws Exception {
+        return Launch.command(cluster.home(), "status", "--api", cluster.node(2).http())
+                .output();
+    }
+
     @Test
-    @EnabledIfSystemProperty(named = "lockstep.older", matches = "/.+")
     void changesAreKnownWhileNodesAreUpgradedOneAfterTheOther() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node older = cluster.node(1);
             Node upgraded = cluster.node(2);
-            older.startUnder(asOlder());
+            older.startUnder(as(FIRST_RELEASE));
             cluster.startAll();
             editAll(cluster, "first");
             assertThat(older.face().get("/v1/changes").statusCode()).isEqualTo(404);
@@ -94,12 +139,11 @@ final class OlderBuildsIT {
 
     /// The condition of a rewind is one that older builds cannot read, if all nodes can.
     @Test
-    @EnabledIfSystemProperty(named = "lockstep.older", matches = "/.+")
     void aRewindStopsNoOlderNodeUnlessThatWasUpgradedBefore() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node older = cluster.node(1);
             Node upgraded = cluster.node(2);
-            older.startUnder(asOlder());
+            older.startUnder(as(FIRST_RELEASE));
             cluster.startAll();
             cluster.awaitSame(SOON);
             awaitReport(upgraded, older, 0);
@@ -115,7 +159,9 @@ final class OlderBuildsIT {
             cluster.leader();
             rewindAnEdit(cluster, upgraded);
 
-            older.startUnder(asOlder());
+            // As docs/upgrading.md says for the way back.
+            Files.copy(older.state().resolve("marker"), older.folder().resolve(".lockstep"));
+            older.startUnder(as(FIRST_RELEASE));
             Await.until("the older build has stopped", SOON, () -> !older.isAlive());
             assertThat(older.logTail())
                     .contains("start this node with the version of Lockstep that the other nodes run");
@@ -148,13 +194,19 @@ final class OlderBuildsIT {
         assertThat(node.folder().resolve("f")).hasContent("one");
     }
 
-    /// In bash, because all paths of this build become those of the older one.
-    private static List<String> asOlder() {
-        return List.of(
-                "bash",
-                "-c",
-                "exec \"${@/\"$0\"/" + System.getProperty("lockstep.older") + "}\"",
-                Launch.BUILT.toString());
+    /// In bash, because all paths of this build become those of the released one. That has no ahead-of-time cache.
+    private static List<String> as(String commit) throws Exception {
+        Path root = Launch.BUILT.resolveSibling("");
+        assumeTrue(
+                Shell.run(root, List.of("git", "cat-file", "-e", commit), SOON).code() == 0,
+                "this checkout lacks the history");
+        Shell.Ended built = Shell.run(root, List.of("scripts/build/released.sh", commit), Duration.ofMinutes(10));
+        assertThat(built.code()).as(built.output()).isZero();
+        String script = """
+                set -- "${@/#-XX:AOTCache=*/-XX:AOTMode=off}"
+                exec "${@/"$0"/"$0"/released/%s/target}"
+                """.formatted(commit);
+        return List.of("bash", "-c", script, Launch.BUILT.toString());
     }
 
     /// Makes, edits and renames a file on each node.

@@ -11,14 +11,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A server whose disk was put back to yesterday's state, wholly or in part. It takes on what the others agreed
 /// since, and undoes nothing of it.
-@Order(Launch.LONG)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class OlderDiskIT {
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -46,7 +43,6 @@ final class OlderDiskIT {
     }
 
     /// As the image of a virtual machine does it.
-    @Tag("long")
     @Test
     void folderAndStateArePutBack() throws Exception {
         for (Path part : List.of(older.folder(), older.state())) {

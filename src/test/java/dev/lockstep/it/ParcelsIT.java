@@ -1,12 +1,14 @@
 package dev.lockstep.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -15,15 +17,20 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @EnabledIf("dev.lockstep.it.Servers#arePossible")
 final class ParcelsIT {
+    private static final int FILES = 200;
+    private static final Pattern RECEIVED = Pattern.compile("parcel received durable=\"(\\d+)\"");
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    @Tag("long")
     @Test
     void manyFilesArriveAlsoWhileAServerIsUnplugged() throws Exception {
         try (Servers servers = Servers.with(3)) {
+            servers.server(2).logDetails();
+            servers.server(3).logDetails();
             servers.startAll();
             save(servers.server(1).folder().resolve("first"));
             Servers.awaitSame(SOON, servers.server(1), servers.server(2), servers.server(3));
+            assertThat(durableByParcel(servers.server(2)) + durableByParcel(servers.server(3)))
+                    .isGreaterThanOrEqualTo(FILES);
             save(servers.server(1).folder().resolve("second"));
             servers.connect(servers.server(3), false);
             save(servers.server(2).folder().resolve("third"));
@@ -36,7 +43,12 @@ final class ParcelsIT {
         }
     }
 
-    private static final int FILES = 200;
+    private static int durableByParcel(Server server) {
+        return RECEIVED.matcher(server.log())
+                .results()
+                .mapToInt(line -> Integer.parseInt(line.group(1)))
+                .sum();
+    }
 
     private static void save(Path directory) throws IOException {
         Random random = new Random(directory.hashCode());

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,11 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the journal is replayed before the node starts again, and the machine is said to have booted
 /// (`lockstep.bootId`). The writers sync each file; a file that was not synced yet is not judged.
 /// `-Dlockstep.rounds` says how often, 4 if not given.
-@Tag("long")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each run says what is on the disks: see found
 final class PowerLossIT {
-    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", 4);
+    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(3, 50));
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int PATHS_EACH = 40;
 

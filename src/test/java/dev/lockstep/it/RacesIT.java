@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
@@ -25,19 +26,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Programs and nodes that act on one thing at the same time. `-Dlockstep.rounds=200` makes the first one long.
-@Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RacesIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
 
-    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", 15);
+    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(6, 200));
     private static final Duration SOON = Duration.ofMinutes(1);
 
     private final LocalCluster cluster = SHARED.cluster();

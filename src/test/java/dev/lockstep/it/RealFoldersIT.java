@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.simulation.FolderShape;
 import dev.lockstep.simulation.FolderTree;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Whole folders, as [FolderShape] draws them, come to one server while the others save letters.
 ///
 /// Three of them in every build. `-Dlockstep.seed=N` takes another seed, `-Dlockstep.rounds=N`
-/// so many seeds from there; `-Dlockstep.full=true` brings all shapes in all ways, with files up to 64 MB.
+/// so many seeds from there; `./test --soak` brings all shapes in all ways, with files up to 64 MB.
 /// `-Dlockstep.only="NODE_MODULES UNPACKED"` leaves out all others.
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class RealFoldersIT {
@@ -32,11 +33,11 @@ final class RealFoldersIT {
 
     private static final int ROUNDS = Integer.getInteger("lockstep.rounds", 1);
     private static final String ONLY = System.getProperty("lockstep.only", "");
-    private static final boolean IS_FULL = Boolean.getBoolean("lockstep.full");
+    private static final boolean IS_FULL = Effort.isSoak();
     private static final int SAMPLE = 3;
-    private static final int FILES_MAX = Load.of(400, 5_000);
-    private static final long BYTES_MAX = Load.of(12, 400) * 1_000_000L;
-    private static final Duration SOON = Duration.ofSeconds(Load.of(30, 300));
+    private static final int FILES_MAX = Effort.of(400, 5_000);
+    private static final long BYTES_MAX = Effort.of(12, 400) * 1_000_000L;
+    private static final Duration SOON = Duration.ofSeconds(Effort.of(30, 300));
     /// Far more than a letter needs on a busy machine, and less than it takes to elect leaders again and again.
     private static final Duration LETTER_TAKES_MAX = Duration.ofSeconds(10);
 

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,14 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes that end, by request or by force, and start again by the very same command.
-@Order(Launch.LONG)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class RestartIT {
     @RegisterExtension
@@ -29,7 +27,6 @@ final class RestartIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    @Tag("long")
     void eachNodeRejoinsAfterAnOrderlyEndAndTouchesNothing() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "edited before the restart");
@@ -50,7 +47,6 @@ final class RestartIT {
     }
 
     /// Under load.
-    @Tag("long")
     @Test
     void orderlyEndUnderLoadIsQuickAndLosesNothing() throws Exception {
         Area area = SHARED.area();
@@ -74,7 +70,6 @@ final class RestartIT {
         assertThat(ended.code()).as("exit status after SIGTERM").isIn(0, ENDED_BY_SIGTERM);
     }
 
-    @Tag("long")
     @Test
     void wholeClusterComesBackAfterAnOrderlyEndOfAll() throws Exception {
         Area area = SHARED.area();
@@ -90,10 +85,9 @@ final class RestartIT {
 
     /// What the barrier has passed survives the kill of all, at once.
     @Test
-    @Tag("long")
     void wholeClusterComesBackAfterKillOfAll() throws Exception {
         Area area = SHARED.area();
-        int rounds = Load.of(1, 3);
+        int rounds = Effort.of(1, 3);
         List<String> paths = writeTree(area);
         for (int round = 0; round < rounds; round++) {
             area.write(cluster.node(1), "f" + round, "committed " + round);
@@ -183,7 +177,6 @@ final class RestartIT {
 
     /// A name changes hands between a file and a directory that holds the file: neither can be placed first.
     @Test
-    @Tag("long")
     void nodeThatWasAwayPutsFilesIntoDirectoriesInTheirPlaces() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
@@ -232,12 +225,11 @@ final class RestartIT {
 
     /// Each file is one complete version after every kill.
     @Test
-    @Tag("long")
     void killedNodeNeverLeavesPartOfFile() throws Exception {
         Area area = SHARED.area();
         Node writer = cluster.node(1);
         Node victim = cluster.node(3);
-        for (int round = 0; round < Load.of(2, 5); round++) {
+        for (int round = 0; round < Effort.of(2, 5); round++) {
             int first = round * 40;
             Rhythm.play(Duration.ofMillis(10), 40, beat -> {
                 if (beat == 15) {

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,9 +42,8 @@ final class RewindIT {
     }
 
     @Test
-    @Tag("long")
-    void tenThousandFilesAreBackWithinAMinute() throws Exception {
-        assertThat(rewind(10_000)).isLessThan(Duration.ofMinutes(1));
+    void thousandsOfFilesAreBackWithinAMinute() throws Exception {
+        assertThat(rewind(Effort.of(2_000, 10_000))).isLessThan(Duration.ofMinutes(1));
     }
 
     /// @return the time from the command to the last file on the last node

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,14 +16,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The scripts, as someone at a terminal runs them. Needs the built jar, which stands there before integration
 /// tests.
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ScriptsIT {
     private static final Path ROOT = Path.of("").toAbsolutePath();
@@ -37,7 +36,7 @@ final class ScriptsIT {
     @BeforeEach
     void choose() {
         data = home.resolve("some data");
-        base = new FreePorts().nextRange(1010);
+        base = FreePorts.nextWith(0, 1, 2, 3, 4, 1000, 1001, 1002, 1003, 1004);
     }
 
     @AfterEach

@@ -21,6 +21,7 @@ final class Server {
     private final String namespace;
     private final int number;
     private String address = "";
+    private String logLevel = "INFO";
     private @Nullable Process process;
 
     Server(Path parent, String namespace, int number) throws IOException {
@@ -44,6 +45,11 @@ final class Server {
 
     Path state() {
         return home.resolve(".lockstep/shared");
+    }
+
+    /// From its next start on.
+    void logDetails() {
+        logLevel = "DEBUG";
     }
 
     /// Without port.
@@ -120,6 +126,7 @@ final class Server {
         Files.deleteIfExists(output());
         ProcessBuilder builder = new ProcessBuilder(inside(Launch.program(List.of(arguments))));
         builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().put("LOCKSTEP_LOG", logLevel);
         process = builder.directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.to(output().toFile()))

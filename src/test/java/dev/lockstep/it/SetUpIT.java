@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,7 +59,6 @@ final class SetUpIT {
         assertThat(server.folder().getParent()).isEmptyDirectory();
     }
 
-    @Tag("long")
     @Test
     void theOnlyAddressIsTakenWithoutADefaultRoute() throws Exception {
         one.start(init(one));
@@ -69,7 +67,6 @@ final class SetUpIT {
         assertThat(two.log()).contains("peers on " + two.address() + ":8001");
     }
 
-    @Tag("long")
     @Test
     void amongSeveralAddressesTheNamedOneIsTaken() throws Exception {
         one.shell("ip address add 10.1.0.1/24 dev eth0");
@@ -91,7 +88,6 @@ final class SetUpIT {
     }
 
     @Test
-    @Tag("long")
     void addressThatLeadsNowhereIsRefused() throws Exception {
         Path hosts = Files.writeString(servers.home().resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 web1\n");
         Path noServer = Files.writeString(servers.home().resolve("resolv.conf"), "");
@@ -207,7 +203,6 @@ final class SetUpIT {
         assertThat(ended.output()).contains("no node answers", "lockstep demo --data");
     }
 
-    @Tag("long")
     @Test
     void recoveringARunningNodeSaysToStopItFirst() throws Exception {
         one.start(init(one));

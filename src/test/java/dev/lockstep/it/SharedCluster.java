@@ -2,10 +2,6 @@ package dev.lockstep.it;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -19,8 +15,11 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 /// folders are emptied for the next class. After a failed test the logs are printed, and the next test gets a new
 /// cluster.
 final class SharedCluster implements TestInstancePreConstructCallback, AfterEachCallback, AfterAllCallback {
-    /// What ended classes had. It ends with the virtual machine.
-    private static final Map<List<String>, Queue<LocalCluster>> FREE = new ConcurrentHashMap<>();
+    /// To found a cluster takes less time than to delete more entries.
+    private static final int ENTRIES_MAX = 1_500;
+
+    /// The cluster with the usual flags that the last class had. It ends with the virtual machine.
+    private static @Nullable LocalCluster spare;
 
     private static final AtomicInteger AREAS = new AtomicInteger();
 
@@ -49,8 +48,9 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context)
             throws Exception {
         boolean isNewHere = cluster == null;
-        if (isNewHere) {
-            cluster = free().poll();
+        if (isNewHere && flags.isEmpty()) {
+            cluster = spare;
+            spare = null;
         }
         if (cluster == null) {
             cluster = LocalCluster.founded(flags);
@@ -84,14 +84,21 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
-        if (cluster != null) {
-            free().add(cluster);
-            cluster = null;
+    public void afterAll(ExtensionContext context) throws Exception {
+        if (cluster == null) {
+            return;
         }
+        if (flags.isEmpty() && isSmall(cluster)) {
+            cluster.stopAll();
+            spare = cluster;
+        } else {
+            cluster.close();
+        }
+        cluster = null;
     }
 
-    private Queue<LocalCluster> free() {
-        return FREE.computeIfAbsent(flags, _ -> new ConcurrentLinkedQueue<>());
+    private static boolean isSmall(LocalCluster cluster) throws IOException, InterruptedException {
+        List<Node> running = cluster.running();
+        return !running.isEmpty() && running.getFirst().status().get("entries").asLong() <= ENTRIES_MAX;
     }
 }

@@ -9,18 +9,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Other programs that work in the folders.
-final class Shell {
+public final class Shell {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration CLEAN_UP = Duration.ofSeconds(20);
 
     private Shell() {}
 
     /// How a program ended.
     ///
     /// @param output what it wrote to both of its streams
-    record Ended(int code, String output, Duration took) {}
+    public record Ended(int code, String output, Duration took) {}
 
     /// Runs a `sh` script in a directory; it must succeed.
-    static String in(Path directory, String script) throws IOException, InterruptedException {
+    public static String in(Path directory, String script) throws IOException, InterruptedException {
         Ended ended = run(directory, List.of("sh", "-eu", "-c", script), PATIENCE);
         if (ended.code != 0) {
             throw new IllegalStateException("exit " + ended.code + " of: " + script + "\n" + ended.output);
@@ -28,7 +29,8 @@ final class Shell {
         return ended.output;
     }
 
-    static Ended run(Path directory, List<String> command, Duration patience) throws IOException, InterruptedException {
+    public static Ended run(Path directory, List<String> command, Duration patience)
+            throws IOException, InterruptedException {
         Path output = Files.createTempFile("lockstep-it-output", ".txt");
         try {
             long start = System.nanoTime();
@@ -39,6 +41,11 @@ final class Shell {
                     .redirectOutput(output.toFile())
                     .start();
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                // A script first gets the chance to remove its servers and mounts.
+                List<ProcessHandle> started = process.descendants().toList();
+                process.destroy();
+                process.waitFor(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS);
+                started.forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly().waitFor();
                 throw new IllegalStateException(
                         "still running after " + patience + ": " + command + "\n" + text(output));

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,21 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /// What a cluster does when nobody does anything, and what it takes to hold many files.
-@Isolated("other tests would take processor time from the nodes")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StillnessIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
 
     private static final Duration SOON = Duration.ofMinutes(1);
-    private static final Duration STILL = Duration.ofSeconds(Load.of(10, 60));
+    private static final Duration STILL = Duration.ofSeconds(Effort.of(10, 60));
     /// Entries of the log that are no edits: elections, configurations.
     private static final int OTHER_ENTRIES_MAX = 20;
 
@@ -48,7 +46,6 @@ final class StillnessIT {
         assertStill(area);
     }
 
-    @Tag("long")
     @Test
     void arrivedFileIsNotTouchedAgainAndCostsNothing() throws Exception {
         Area area = SHARED.area();
@@ -112,7 +109,6 @@ final class StillnessIT {
         }
     }
 
-    @Tag("long")
     @Test
     void openingForWritingWithoutWritingIsNoEdit() throws Exception {
         Area area = SHARED.area();
@@ -127,16 +123,15 @@ final class StillnessIT {
         area.assertPaths("f");
     }
 
-    @Tag("long")
     @Test
     void fileThatChangesAllTheTimeCostsBoundedNumberOfEntries() throws Exception {
         Area area = SHARED.area();
-        int writes = Load.of(2000, 20_000);
+        int writes = Effort.of(2000, 20_000);
         long before = cluster.node(1).commitIndex();
         area.write(cluster.node(1), "f", "");
         area.awaitContent("f", "");
         try (FileChannel out = FileChannel.open(area.on(1).resolve("f"), StandardOpenOption.WRITE)) {
-            Rhythm.play(Duration.ofSeconds(Load.of(4, 20)).dividedBy(writes), writes, beat -> {
+            Rhythm.play(Duration.ofSeconds(Effort.of(4, 20)).dividedBy(writes), writes, beat -> {
                 String version = "version " + (10_000 + beat);
                 out.write(ByteBuffer.wrap(version.getBytes(StandardCharsets.UTF_8)), 0);
             });
@@ -147,7 +142,6 @@ final class StillnessIT {
     }
 
     /// The files arrive, memory is bounded, and then the log does not grow.
-    @Tag("long")
     @Test
     void tenThousandSmallFilesArriveAndLeaveTheNodesSmall() throws Exception {
         Area area = SHARED.area();

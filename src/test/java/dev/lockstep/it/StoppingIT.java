@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +29,6 @@ final class StoppingIT {
     private Path home;
 
     @Test
-    @Tag("long")
     void nodeThatWaitsForFoundingStopsSoon() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node first = cluster.node(1);
@@ -42,7 +41,6 @@ final class StoppingIT {
     }
 
     @Test
-    @Tag("long")
     void nodeUnderLoadStopsSoonAndGoesOnLater() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         AtomicBoolean isDone = new AtomicBoolean();
@@ -99,7 +97,6 @@ final class StoppingIT {
         }
     }
 
-    @Tag("long")
     @Test
     void nodesOfKilledDemoEndByThemselves() throws Exception {
         try (Demo demo = Demo.start(home)) {
@@ -111,9 +108,8 @@ final class StoppingIT {
 
     /// A demo with other numbers is refused by the data of this one.
     private void assertOthersAreRefused(Demo demo) throws Exception {
-        FreePorts ports = new FreePorts();
-        String raft = Integer.toString(ports.nextRange(2));
-        String http = Integer.toString(ports.nextRange(2));
+        String raft = Integer.toString(FreePorts.nextRange(2));
+        String http = Integer.toString(FreePorts.nextRange(2));
         Shell.Ended other = Launch.command(home, "demo", "--nodes", "2", "--raft-port", raft, "--http-port", http);
         assertThat(other.code()).isEqualTo(1);
         assertThat(other.output()).contains("data holds a cluster with nodes=3", "another --data");

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +57,7 @@ final class StorageErrorsIT {
             homes.add(Files.createDirectory(home.resolve(name)));
         }
         homes.add(1, disk.root());
-        cluster = LocalCluster.onHomes(homes);
+        cluster = LocalCluster.onHomes(homes, Launch.BOTH_COMPILERS);
         cluster.startAll();
         victim = cluster.node(2);
         other = cluster.node(1);
@@ -82,7 +82,6 @@ final class StorageErrorsIT {
     }
 
     /// Folder and log are on one disk, and it is full.
-    @Tag("long")
     @Test
     void fullDiskHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.ext4(home, "small", 96));
@@ -95,7 +94,6 @@ final class StorageErrorsIT {
     }
 
     /// Three times as much as the disk holds.
-    @Tag("long")
     @Test
     void oldVersionsGiveWayToNewFiles() throws Exception {
         found(Disk.ext4(home, "small", 256));
@@ -109,7 +107,6 @@ final class StorageErrorsIT {
         assertThat(victim.status().get("historyBytes").asLong()).isPositive();
     }
 
-    @Tag("long")
     @Test
     void whoeverAsksIsToldThatADiskIsFull() throws Exception {
         found(Disk.ext4(home, "small", 256));
@@ -136,7 +133,6 @@ final class StorageErrorsIT {
                 () -> victim.status().get("unplaceable").isEmpty());
     }
 
-    @Tag("long")
     @Test
     void diskWithoutInodesHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.madeBy(home, "few", 96, "mkfs.ext4 -q -F -N 700"));
@@ -148,7 +144,6 @@ final class StorageErrorsIT {
         comesBack();
     }
 
-    @Tag("long")
     @Test
     void tooFewDescriptorsHarmNoFileAndNoOtherNode() throws Exception {
         found(Disk.ext4(home, "plain", 256));
@@ -184,7 +179,6 @@ final class StorageErrorsIT {
     }
 
     /// What cannot be written any more is never acknowledged, the process ends, and the others go on.
-    @Tag("long")
     @Test
     void nodeWhoseLogFailsEnds() throws Exception {
         found(Disk.ext4(home, "failing", 256));
@@ -211,11 +205,10 @@ final class StorageErrorsIT {
     }
 
     /// A file that is mostly holes needs no more room elsewhere than it has bytes, on its own node neither.
-    @Tag("long")
     @Test
     void sparseFileLargerThanTheDiskArrives() throws Exception {
-        found(Disk.ext4(home, "small", Load.of(256, 2048)));
-        int gigabytes = Load.of(1, 20);
+        found(Disk.ext4(home, "small", Effort.of(256, 2048)));
+        int gigabytes = Effort.of(1, 20);
         for (Node origin : List.of(other, victim)) {
             String name = "sparse-of-" + origin.id();
             Files.createDirectories(area.on(origin));
@@ -246,7 +239,6 @@ final class StorageErrorsIT {
 
     /// A majority does not wait for the slow disk, whose node catches up. Where the leader's disk is as slow,
     /// nothing is wrong.
-    @Tag("long")
     @Test
     void slowDiskDelaysOnlyWhatNeedsIt() throws Exception {
         found(Disk.ext4(home, "plain", 256));
@@ -277,12 +269,11 @@ final class StorageErrorsIT {
     }
 
     /// Files that are cut off while they are read.
-    @Tag("long")
     @Test
     void fileThatIsCutOffWhileItIsReadHarmsNothing() throws Exception {
         found(Disk.ext4(home, "plain", 256));
         byte[] large = new SelfDescribing("n", 1, 8_000_000).bytes();
-        for (int round = 0; round < 30; round++) {
+        for (int round = 0; round < Effort.of(10, 30); round++) {
             Path file = area.on(victim).resolve("cut");
             Files.write(file, large);
             Files.write(file, new byte[0]);
@@ -291,7 +282,6 @@ final class StorageErrorsIT {
         area.awaitSameAndKept(SOON);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"tmpfs", "mkfs.xfs -q -f", "mkfs.btrfs -q -f"})
     void otherFileSystemsGiveTheSameResults(String maker) throws Exception {

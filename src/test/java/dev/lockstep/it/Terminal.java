@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -35,9 +36,8 @@ final class Terminal implements AutoCloseable {
 
     /// A server of its own: on loopback, with everything it has in one directory.
     static Terminal ofServer(Path directory, Map<String, String> more) {
-        FreePorts free = new FreePorts();
-        String http = "127.0.0.1:" + free.next();
-        String https = "127.0.0.1:" + free.next();
+        String http = "127.0.0.1:" + FreePorts.next();
+        String https = "127.0.0.1:" + FreePorts.next();
         Map<String, String> names = new HashMap<>(more);
         names.put("/srv/shared", directory.resolve("shared").toString());
         names.put("/etc/lockstep", directory.toString());
@@ -51,7 +51,7 @@ final class Terminal implements AutoCloseable {
                         "LOCKSTEP_CONFIG",
                         directory.resolve("lockstep.toml").toString(),
                         "LOCKSTEP_LISTEN",
-                        "127.0.0.1:" + free.next(),
+                        "127.0.0.1:" + FreePorts.next(),
                         "LOCKSTEP_HTTP",
                         http),
                 names);

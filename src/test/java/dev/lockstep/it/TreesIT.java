@@ -2,13 +2,13 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -110,7 +110,6 @@ final class TreesIT {
     }
 
     /// A directory is moved on one node while another one edits in it.
-    @Tag("long")
     @Test
     void editsFollowDirectoryThatMovesMeanwhile() throws Exception {
         Area area = SHARED.area();
@@ -137,7 +136,6 @@ final class TreesIT {
     }
 
     /// In both orders: the node that is stopped is the last to be heard.
-    @Tag("long")
     @Test
     void directoryThatIsRenamedHereAndDeletedThereKeepsItsFiles() throws Exception {
         Area area = SHARED.area();
@@ -165,11 +163,10 @@ final class TreesIT {
         area.assertPaths(paths);
     }
 
-    @Tag("long")
     @Test
     void nameCanChangeItsKindAgainAndAgain() throws Exception {
         Area area = SHARED.area();
-        int rounds = Load.of(15, 50);
+        int rounds = Effort.of(15, 50);
         for (int round = 0; round < rounds; round++) {
             Shell.in(area.on(1 + round % 3), """
                     rm -rf x && printf file > x
@@ -235,7 +232,6 @@ final class TreesIT {
 
     /// With names that are renamed while the node is down.
     @Test
-    @Tag("long")
     void whatHappenedWhileTheNodeStoodStillIsFound() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 100; i++) {
@@ -268,7 +264,7 @@ final class TreesIT {
     @Test
     void shortLivedFilesLeaveNothing() throws Exception {
         Area area = SHARED.area();
-        for (int i = 0; i < Load.of(2000, 20_000); i++) {
+        for (int i = 0; i < Effort.of(2000, 20_000); i++) {
             Path file = area.on(1).resolve("t" + i);
             Files.writeString(file, "short life");
             Files.delete(file);
@@ -278,11 +274,10 @@ final class TreesIT {
         area.assertPaths("last");
     }
 
-    @Tag("long")
     @Test
     void directoryMadeAgainManyTimesHoldsItsLastFile() throws Exception {
         Area area = SHARED.area();
-        int last = Load.of(200, 1000) - 1;
+        int last = Effort.of(200, 1000) - 1;
         for (int i = 0; i <= last; i++) {
             Path directory = Files.createDirectory(area.on(1).resolve("d"));
             Files.writeString(directory.resolve("f" + i), "file " + i);

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.File;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -34,7 +35,7 @@ final class UploadsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int CLIENTS = 20;
-    private static final int ROUNDS = Load.of(5, 100);
+    private static final int ROUNDS = Effort.of(5, 100);
 
     private final LocalCluster cluster = SHARED.cluster();
 

@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.effort.Effort;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,7 +58,6 @@ final class WatchIT {
     }
 
     /// More events than the kernel keeps. Directories, edits and deletions; most of what was there is gone.
-    @Tag("long")
     @Test
     void overflowOfTheEventQueueLosesNothing() throws Exception {
         Area area = SHARED.area();
@@ -111,7 +110,6 @@ final class WatchIT {
 
     /// Nothing but deletions, of almost everything, in an overflow: no reason to halt, the folder was
     /// watched.
-    @Tag("long")
     @Test
     void deletionOfAlmostEverythingInAnOverflowIsReplicated() throws Exception {
         Area area = SHARED.area();
@@ -128,7 +126,6 @@ final class WatchIT {
         assertThat(first.status().get("deletionsHalted").isNull()).isTrue();
     }
 
-    @Tag("long")
     @Test
     void withoutFreeWatchesTheNodeSaysSoAndStillConverges() throws Exception {
         Area area = SHARED.area();
@@ -160,7 +157,6 @@ final class WatchIT {
         assertThat(first.status().get("watch").asString()).isEqualTo("ok");
     }
 
-    @Tag("long")
     @Test
     void withoutAnInotifyInstanceTheNodeComparesInstead() throws Exception {
         Area area = SHARED.area();
@@ -189,7 +185,6 @@ final class WatchIT {
     }
 
     /// A log that is never closed.
-    @Tag("long")
     @Test
     void fileThatIsNeverClosedIsReplicatedAllTheSame() throws Exception {
         Area area = SHARED.area();
@@ -230,7 +225,6 @@ final class WatchIT {
     }
 
     /// Versions come while it is being written, not only in a pause.
-    @Tag("long")
     @Test
     void fileThatIsWrittenToAllTheTimeShowsElsewhereMeanwhile() throws Exception {
         Area area = SHARED.area();
@@ -251,7 +245,6 @@ final class WatchIT {
     }
 
     /// A rename by link and unlink.
-    @Tag("long")
     @Test
     void nameGivenByLinkAndUnlinkIsFound() throws Exception {
         Area area = SHARED.area();
@@ -276,7 +269,6 @@ final class WatchIT {
     }
 
     /// A whole tree is moved in while it is being filled.
-    @Tag("long")
     @Test
     void treeMovedInWhileItIsFilledIsWhole() throws Exception {
         Area area = SHARED.area();
@@ -298,15 +290,15 @@ final class WatchIT {
         }
     }
 
-    @Tag("long")
     @Test
     void filesInThousandsOfJustMadeDirectoriesAreNotMissed() throws Exception {
+        int rounds = Effort.of(500, 2000);
         Area area = SHARED.area();
         Shell.in(area.on(2), """
-                i=0; while [ $i -lt 2000 ]; do mkdir -p a$i/b/c/d && echo x > a$i/b/c/d/f; i=$((i+1)); done
-                """);
+                i=0; while [ $i -lt %d ]; do mkdir -p a$i/b/c/d && echo x > a$i/b/c/d/f; i=$((i+1)); done
+                """.formatted(rounds));
         cluster.awaitSame(Duration.ofMinutes(2));
-        for (int round = 0; round < 2000; round += 7) {
+        for (int round = 0; round < rounds; round += 7) {
             area.assertContent("a" + round + "/b/c/d/f", "x\n");
         }
     }

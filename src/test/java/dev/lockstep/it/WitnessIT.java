@@ -6,12 +6,10 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Two servers and a witness. `scripts/tests/two_servers.py` tries all other failures.
-@Order(Launch.LONG)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class WitnessIT {
     @Test

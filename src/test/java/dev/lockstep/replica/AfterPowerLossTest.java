@@ -8,12 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,31 +70,17 @@ final class AfterPowerLossTest {
         solo.stop();
         Files.writeString(solo.folder.resolve("file"), "nobody knows this");
 
-        CompletableFuture<Void> reading = new CompletableFuture<>();
-        CompletableFuture<Void> mayRead = new CompletableFuture<>();
+        List<Boolean> readsInTurn = new ArrayList<>();
         faults.atOpen(() -> {
             // The scan opens the file, too.
             if (StackWalker.getInstance()
                     .walk(frames ->
                             frames.anyMatch(frame -> frame.getClassName().equals(AfterPowerLoss.class.getName())))) {
-                reading.complete(null);
-                mayRead.join();
+                readsInTurn.add(solo.isInTurn());
             }
         });
-        CompletableFuture<Void> recovered = CompletableFuture.runAsync(() -> {
-            try {
-                solo.startAfterPowerLoss(0);
-            } catch (Exception failed) {
-                throw new CompletionException(failed);
-            }
-        });
-        reading.get(20, TimeUnit.SECONDS);
-        try {
-            assertThat(solo.replica().status()).succeedsWithin(Duration.ofSeconds(20));
-        } finally {
-            mayRead.complete(null);
-        }
-        recovered.join();
+        solo.startAfterPowerLoss(0);
+        assertThat(readsInTurn).containsOnly(false);
         assertThat(solo.files().values()).contains("second", "nobody knows this");
     }
 

@@ -12,12 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A passed barrier guarantees that all earlier changes in the folder are committed: the node may then be lost.
 final class BarrierTest {
-    private static final int TURNS = 20;
-
     @TempDir
     private Path home;
 
@@ -50,15 +47,13 @@ final class BarrierTest {
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("f"), "saved before the barrier");
         CompletableFuture<Void> barrier = solo.replica().barrier(true);
-        Awaitility.await().until(() -> solo.proposals() > before);
-        for (int turn = 0; turn < TURNS; turn++) {
-            solo.replica().status().join();
-        }
+        solo.until(() -> solo.proposals() > before);
+        solo.pass(Duration.ofSeconds(1));
         assertThat(barrier).as("nothing is committed").isNotDone();
         assertThat(inCatalog("f")).isEmpty();
 
         held.complete(null);
-        barrier.get(20, TimeUnit.SECONDS);
+        solo.answer(barrier);
         assertThat(inCatalog("f")).isPresent();
     }
 
@@ -69,15 +64,17 @@ final class BarrierTest {
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();
 
-        assertThat(solo.replica().lacking(Set.of(missing.id()), solo.logIndex()).join())
+        assertThat(solo.answer(solo.replica().lacking(Set.of(missing.id()), solo.logIndex())))
                 .containsExactly(missing.id());
-        assertThat(solo.replica().status().join().placedIndex()).isLessThan(solo.logIndex());
+        assertThat(solo.status().placedIndex()).isLessThan(solo.logIndex());
         CompletableFuture<Set<Digest>> contents = solo.replica().contentsToPlace();
-        assertThat(solo.replica().placed(solo.logIndex(), Set.of())).isNotDone();
+        CompletableFuture<List<Problem>> placed = solo.replica().placed(solo.logIndex(), Set.of());
+        solo.turn();
+        assertThat(placed).isNotDone();
 
         solo.replay();
         solo.replica().caughtUp();
-        assertThat(contents.get(20, TimeUnit.SECONDS))
+        assertThat(solo.answer(contents))
                 .containsExactly(SoloFolder.file("committed before the kill").digest());
         solo.awaitSettled();
         assertThat(solo.files()).containsKey("f");
@@ -97,7 +94,7 @@ final class BarrierTest {
             assertThat(placed(Set.of())).extracting(Problem::path).containsExactly(RelativePath.of("open"));
             assertThat(placed(Set.of(open))).hasSize(1);
             assertThat(solo.files()).containsEntry("open", "one").containsEntry("other", "placed");
-            ReplicaStatus status = solo.replica().status().join();
+            ReplicaStatus status = solo.status();
             assertThat(status.placedIndex())
                     .as("sync points and the status count what is in the folder")
                     .isEqualTo(before);
@@ -129,7 +126,7 @@ final class BarrierTest {
     }
 
     private List<Problem> placed(Set<EntryId> entries) throws Exception {
-        return solo.replica().placed(solo.logIndex(), entries).get(20, TimeUnit.SECONDS);
+        return solo.answer(solo.replica().placed(solo.logIndex(), entries));
     }
 
     private Optional<Entry> inCatalog(String path) {

@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,19 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 /// A program writes to a file again while its previous change is undecided. The test moves the clock.
 final class BusyFilesTest {
     private static final RelativePath A = RelativePath.of("a");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     private Path home;
 
     private SoloFolder solo;
     private Path file;
-    private final AtomicLong nowNanos = new AtomicLong(1);
 
     @BeforeEach
     void found() throws IOException {
         solo = new SoloFolder(home);
-        solo.clock = nowNanos::get;
         file = Files.writeString(solo.folder.resolve("a"), "first");
         solo.start();
     }
@@ -49,10 +44,10 @@ final class BusyFilesTest {
     void whatIsWrittenMeanwhileIsLeftUntilItIsSettled() throws Exception {
         int proposals = writeWhileUnderWay(Hint.Cause.MODIFIED);
         awaitDecided();
-        assertThat(solo.replica().status().join().isSettled()).isFalse();
+        assertThat(solo.status().isSettled()).isFalse();
         assertThat(solo.proposals()).isEqualTo(proposals);
-        nowNanos.addAndGet(DirtyPaths.SETTLE_NANOS);
-        await("third");
+        solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
+        assertCommitted("third");
     }
 
     /// A write through a mapping causes no event.
@@ -60,14 +55,14 @@ final class BusyFilesTest {
     void whatNoEventTellsOfIsFoundWhenItIsSettled() throws Exception {
         writeWhileUnderWay(null);
         awaitDecided();
-        nowNanos.addAndGet(DirtyPaths.SETTLE_NANOS);
-        await("third");
+        solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
+        assertCommitted("third");
     }
 
     @Test
     void whatWasClosedMeanwhileIsProposedAtOnce() throws Exception {
         writeWhileUnderWay(Hint.Cause.CLOSED);
-        await("third");
+        assertCommitted("third");
     }
 
     /// @return the number of proposals, including the first
@@ -76,31 +71,23 @@ final class BusyFilesTest {
         CompletableFuture<Void> hold = solo.holdProposals();
         Files.writeString(file, "second");
         solo.replica().hint(new Hint.Dirty(A, Hint.Cause.CLOSED));
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() == before + 1);
+        solo.until(() -> solo.proposals() == before + 1);
         Files.writeString(file, "third");
         if (told != null) {
             solo.replica().hint(new Hint.Dirty(A, told));
         }
-        // Wait until the loop has handled the hint.
-        boolean _ = solo.replica().status().join().isSettled();
+        solo.turn();
         hold.complete(null);
         return before + 1;
     }
 
     private void awaitDecided() {
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() -> requireNonNull(solo.recorded("a")).content().equals(SoloFolder.file("second")));
-        // Wait until the loop has handled the decision.
-        boolean _ = solo.replica().status().join().isSettled();
+        solo.turn();
+        assertThat(requireNonNull(solo.recorded("a")).content()).isEqualTo(SoloFolder.file("second"));
     }
 
-    private void await(String content) {
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() -> solo.catalog
-                        .read(view -> view.find(A))
-                        .filter(entry -> entry.content().equals(SoloFolder.file(content)))
-                        .isPresent());
+    private void assertCommitted(String content) {
+        solo.turn();
+        assertThat(solo.entry("a").content()).isEqualTo(SoloFolder.file(content));
     }
 }

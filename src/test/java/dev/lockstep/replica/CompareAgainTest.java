@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,8 +42,7 @@ final class CompareAgainTest {
             assertThat(audit.tree().differences()).containsExactly("second is here twice");
 
             solo.replica().repairs().compareAgain();
-            Awaitility.await()
-                    .until(() -> solo.catalog.read(view -> view.find(SECOND)).isPresent());
+            solo.until(() -> solo.catalog.read(view -> view.find(SECOND)).isPresent());
             solo.awaitSettled();
             assertThat(audit.tree().differences()).isEmpty();
             assertThat(solo.files()).containsAllEntriesOf(Map.of("first", "text", "second", "text"));

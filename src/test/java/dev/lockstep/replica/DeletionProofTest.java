@@ -14,11 +14,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,22 +65,22 @@ class DeletionProofTest {
 
     /// Waits until a scan of the whole folder has ended, with any result.
     private void scan() {
-        solo.replica().barrier(true).join();
+        solo.barrier(true);
     }
 
     private void awaitHalt(String reason) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        solo.untilAsserted(() -> {
             scan();
-            assertThat(solo.replica().status().join().deletionsHalted()).contains(reason);
+            assertThat(solo.status().deletionsHalted()).contains(reason);
         });
     }
 
     private void awaitEntries(long count) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        solo.untilAsserted(() -> {
             solo.awaitSettled();
             assertThat(entries()).isEqualTo(count);
         });
-        assertThat(solo.replica().status().join().deletionsHalted()).isNull();
+        assertThat(solo.status().deletionsHalted()).isNull();
     }
 
     @Test
@@ -145,11 +141,9 @@ class DeletionProofTest {
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
         scan();
-        assertThat(solo.replica().status().join().deletionsHalted()).contains(RESUME);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
         Files.move(aside, solo.folder.resolve("d"));
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> solo.replica().status().join().deletionsHalted() == null);
+        solo.until(() -> solo.status().deletionsHalted() == null);
         assertThat(entries()).isEqualTo(201);
     }
 
@@ -173,9 +167,9 @@ class DeletionProofTest {
         solo.launch();
         awaitHalt(RESUME);
         solo.replica().hint(new Hint.EverythingDirty("overflow"));
-        solo.replica().barrier(false).join();
+        solo.barrier(false);
         scan();
-        assertThat(solo.replica().status().join().deletionsHalted()).contains(RESUME);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
         assertThat(entries()).isEqualTo(201);
     }
 
@@ -187,7 +181,7 @@ class DeletionProofTest {
         solo.start();
         removeFiles("d", 700);
         scan();
-        assertThat(solo.replica().status().join().deletionsHalted()).isNull();
+        assertThat(solo.status().deletionsHalted()).isNull();
         awaitCatalog(301);
     }
 
@@ -212,9 +206,9 @@ class DeletionProofTest {
         removeFiles("d", 150);
         awaitHalt(RESUME);
         makeFiles("d", 100);
-        Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        solo.untilAsserted(() -> {
             scan();
-            assertThat(solo.replica().status().join().missing()).isEqualTo(50);
+            assertThat(solo.status().missing()).isEqualTo(50);
         });
         assertThat(entries()).isEqualTo(201);
         makeFiles("d", 150);
@@ -235,9 +229,7 @@ class DeletionProofTest {
 
         solo.replica().repairs().restoreMissing();
 
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> solo.replica().status().join().deletionsHalted() == null);
+        solo.until(() -> solo.status().deletionsHalted() == null);
         solo.awaitSettled();
         assertThat(solo.files()).hasSize(121);
         assertThat(solo.proposals()).isZero();
@@ -250,15 +242,15 @@ class DeletionProofTest {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         solo.start();
         EntryId file = entryAt("d/f0");
-        CountDownLatch isAwaited = new CountDownLatch(1);
+        CompletableFuture<Void> isAwaited = new CompletableFuture<>();
         solo.drain = () -> {
-            isAwaited.countDown();
+            isAwaited.complete(null);
             return drained;
         };
         Path aside = Files.move(solo.folder.resolve("d"), solo.folder.resolve("t"));
         Files.move(aside, Files.createDirectory(solo.folder.resolve("d")).resolve("in"));
         solo.replica().hint(new Hint.Moved(RelativePath.of("d"), RelativePath.of("t")));
-        assertThat(isAwaited.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(solo.ended(isAwaited)).isCompleted();
         solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("d")));
         drained.complete(null);
         awaitEntries(3);
@@ -299,7 +291,7 @@ class DeletionProofTest {
         solo.start();
         removeFiles("d", 150);
         scan();
-        assertThat(solo.replica().status().join().deletionsHalted()).isNull();
+        assertThat(solo.status().deletionsHalted()).isNull();
         awaitCatalog(51);
     }
 
@@ -314,8 +306,8 @@ class DeletionProofTest {
 
     /// Requests no scan, which could halt deletions.
     private void awaitCatalog(long count) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> entries() == count);
-        assertThat(solo.replica().status().join().deletionsHalted()).isNull();
+        solo.until(() -> entries() == count);
+        assertThat(solo.status().deletionsHalted()).isNull();
     }
 
     @Test
@@ -324,9 +316,7 @@ class DeletionProofTest {
         solo.start();
         removeFiles("d", 150);
         solo.replica().hint(new Hint.Unwatched());
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> solo.replica().status().join().deletionsHalted() != null);
+        solo.until(() -> solo.status().deletionsHalted() != null);
         assertThat(entries()).isEqualTo(201);
     }
 
@@ -339,9 +329,9 @@ class DeletionProofTest {
         awaitHalt(RESUME);
         Files.delete(solo.folder.resolve("d/f199"));
         solo.replica().hint(new Hint.Dirty(RelativePath.of("d/f199"), Hint.Cause.DELETED));
-        solo.replica().barrier(false).join();
+        solo.barrier(false);
         assertThat(entries()).isEqualTo(201);
-        assertThat(solo.replica().status().join().deletionsHalted()).contains(RESUME);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
         solo.replica().repairs().resumeDeletions();
         awaitEntries(50);
     }
@@ -405,9 +395,9 @@ class DeletionProofTest {
                 int metBefore = faults.met();
                 faults.set(operation, errno);
                 var scanned = solo.replica().barrier(true);
-                Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> faults.met() > metBefore);
+                solo.until(() -> faults.met() > metBefore);
                 faults.clear();
-                scanned.join();
+                solo.answer(scanned);
                 assertThat(entries()).isEqualTo(6);
             }
         }
@@ -432,7 +422,7 @@ class DeletionProofTest {
         removeFiles("d", 1);
         isArmed[0] = true;
         scan();
-        assertThat(solo.replica().status().join().deletionsHalted()).contains("marker");
+        assertThat(solo.status().deletionsHalted()).contains("marker");
         assertThat(entries()).isEqualTo(6);
         isArmed[0] = false;
         Files.move(aside, marker);

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirtyBatchesTest {
@@ -20,14 +19,16 @@ class DirtyBatchesTest {
 
     /// The thread that applies the log waits for the folder when it is far ahead, but not for ever.
     @Test
-    @Timeout(60)
     void moreCommitsThanAreLetInAtOnceArePlaced(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
-            for (int i = 0; i < 300; i++) {
-                solo.peerCreates("f" + i, i + "x".repeat(32_000));
-            }
+            Thread log = Thread.ofPlatform().start(() -> {
+                for (int i = 0; i < 300; i++) {
+                    solo.peerCreates("f" + i, i + "x".repeat(32_000));
+                }
+            });
+            solo.untilOtherThread(() -> !log.isAlive());
             solo.awaitSettled();
             assertThat(solo.files()).hasSize(300);
         } finally {

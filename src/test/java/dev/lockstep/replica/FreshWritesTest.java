@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +53,7 @@ final class FreshWritesTest {
         int before = solo.proposals();
         isToEmpty.set(true);
         solo.launch();
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> holds("new"));
+        solo.until(() -> holds("new"));
         assertThat(solo.proposals() - before).isEqualTo(1);
     }
 
@@ -68,9 +66,7 @@ final class FreshWritesTest {
         isToEmpty.set(true);
         isToFillLater = true;
         solo.launch();
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> solo.conflictCopies().size() == 1);
+        solo.until(() -> solo.conflictCopies().size() == 1);
         assertThat(solo.conflictCopies().getFirst().content()).isEqualTo(SoloFolder.file("new"));
         assertThat(solo.proposals() - before).isEqualTo(1);
     }
@@ -87,10 +83,10 @@ final class FreshWritesTest {
         try {
             if (looked.equals(A) && isToEmpty.getAndSet(false)) {
                 Files.writeString(file, "");
-                emptiedNanos = System.nanoTime();
+                emptiedNanos = solo.nowNanos();
                 isToFill.set(true);
             } else if (looked.equals(isToFillLater ? A : MARKER)
-                    && (!isToFillLater || System.nanoTime() - emptiedNanos > LATER_NANOS)
+                    && (!isToFillLater || solo.nowNanos() - emptiedNanos > LATER_NANOS)
                     && isToFill.getAndSet(false)) {
                 Files.writeString(file, "new");
             }

@@ -14,7 +14,6 @@ import dev.lockstep.model.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,8 +54,8 @@ final class FullProposalsTest {
         solo.holdCommits();
         solo.peerMakesDirectory("other");
         var _ = solo.replica().barrier(true);
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-            ReplicaStatus status = solo.replica().status().join();
+        solo.until(() -> {
+            ReplicaStatus status = solo.status();
             return status.pending() > 0 && status.pendingPaths().isEmpty();
         });
         solo.tellCommits();
@@ -98,8 +96,8 @@ final class FullProposalsTest {
 
     @Test
     void changeThatNoEntryHoldsIsRefusedAndHoldsUpNothing() {
-        assertThat(make("never", 8).join()).containsInstanceOf(Outcome.Refused.class);
-        assertThat(make("later", 0).join()).containsInstanceOf(Outcome.Accepted.class);
+        assertThat(solo.answer(make("never", 8))).containsInstanceOf(Outcome.Refused.class);
+        assertThat(solo.answer(make("later", 0))).containsInstanceOf(Outcome.Accepted.class);
         assertThat(entries()).isEqualTo(1);
     }
 
@@ -109,7 +107,7 @@ final class FullProposalsTest {
         List<CompletableFuture<Optional<Outcome>>> made =
                 IntStream.range(0, 12).mapToObj(number -> make("d" + number, 4)).toList();
         mayCommit.complete(null);
-        assertThat(made).allSatisfy(one -> assertThat(one.join()).containsInstanceOf(Outcome.Accepted.class));
+        assertThat(made).allSatisfy(one -> assertThat(solo.answer(one)).containsInstanceOf(Outcome.Accepted.class));
         assertThat(entries()).isEqualTo(12);
     }
 

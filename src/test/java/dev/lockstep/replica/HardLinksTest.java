@@ -12,13 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +50,7 @@ final class HardLinksTest {
         long before = solo.logIndex();
         solo.peerCommits(new Change.SetAttributes(
                 solo.entry("a").id(), OptionalInt.of(0755), OptionalLong.empty(), Optional.empty(), Optional.empty()));
-        Awaitility.await().until(() -> Files.isExecutable(one));
+        solo.until(() -> Files.isExecutable(one));
         solo.awaitSettled();
         assertThat(Files.isExecutable(other)).isFalse();
         assertThat(solo.logIndex()).as("nothing is proposed").isEqualTo(before + 1);
@@ -72,7 +70,7 @@ final class HardLinksTest {
                 OptionalLong.of(then.to(TimeUnit.NANOSECONDS)),
                 Optional.empty(),
                 Optional.empty()));
-        Awaitility.await().until(() -> Files.getLastModifiedTime(one).equals(then));
+        solo.until(() -> Files.getLastModifiedTime(one).equals(then));
         solo.awaitSettled();
         assertThat(Files.getLastModifiedTime(other)).isEqualTo(time);
         assertThat(solo.logIndex()).as("nothing is proposed").isEqualTo(before + 1);
@@ -82,7 +80,7 @@ final class HardLinksTest {
     void contentPlacedThroughOneNameLeavesTheOtherOneKnown() throws Exception {
         long before = solo.logIndex();
         solo.peerEdits("a", "new");
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> isKnownAsItIs("b"));
+        solo.until(() -> isKnownAsItIs("b"));
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of("a", "new", "b", "content"));
         assertThat(solo.logIndex()).as("nothing is proposed").isEqualTo(before + 1);
@@ -92,7 +90,7 @@ final class HardLinksTest {
     @Test
     void deletionOfOneNameElsewhereLeavesTheOtherOneKnown() throws Exception {
         solo.peerDeletes("a");
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !Files.exists(one) && isKnownAsItIs("b"));
+        solo.until(() -> !Files.exists(one) && isKnownAsItIs("b"));
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of("b", "content"));
         Files.writeString(other, "edited");

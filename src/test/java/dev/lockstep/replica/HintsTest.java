@@ -6,6 +6,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.Hints;
 import dev.lockstep.watch.Hint;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +30,9 @@ class HintsTest {
             for (int i = 0; i < MANY; i++) {
                 solo.replica().hint(hint(i));
             }
-            assertThat(solo.replica().status().join().pending()).isGreaterThan(MANY / 4);
+            CompletableFuture<ReplicaStatus> afterOneTurn =
+                    solo.replica().status().thenComposeAsync(_ -> solo.replica().status(), solo.workers());
+            assertThat(solo.answer(afterOneTurn).pending()).isGreaterThan(MANY / 4);
         } finally {
             solo.close();
         }

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +103,7 @@ final class KeptAttributesTest {
         Attributes attributes = new Attributes(0640, 1);
         solo.peerCommits(
                 new Change.Put(solo.place(path), Optional.empty(), Revision.NONE, content, attributes), contents);
-        Awaitility.await().until(() -> stamp(path) != null);
+        solo.until(() -> stamp(path) != null);
     }
 
     private void peerEdits(String path, String text, int mode) {
@@ -118,7 +117,7 @@ final class KeptAttributesTest {
                         SoloFolder.file(text),
                         attributes),
                 text);
-        Awaitility.await().until(() -> solo.files().containsValue(text));
+        solo.until(() -> solo.files().containsValue(text));
     }
 
     // --- the disk ---

@@ -17,12 +17,10 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,11 +71,11 @@ final class LargeChangesTest {
         CompletableFuture<Void> mayCommit = solo.holdProposals();
         List<CompletableFuture<Optional<Outcome>>> decided =
                 Stream.of("one", "two").map(this::create).toList();
-        solo.replica().status().join();
+        solo.turn();
         assertThat(decided).noneMatch(CompletableFuture::isDone);
         mayCommit.complete(null);
         for (CompletableFuture<Optional<Outcome>> one : decided) {
-            assertThat(one.join()).containsInstanceOf(Outcome.Accepted.class);
+            assertThat(solo.answer(one)).containsInstanceOf(Outcome.Accepted.class);
         }
     }
 
@@ -111,9 +109,7 @@ final class LargeChangesTest {
         solo.start();
         Files.move(solo.folder.resolve("gone"), home.resolve("elsewhere"));
         solo.replica().hint(new Hint.Dirty(RelativePath.of("gone"), Hint.Cause.MOVED_OUT));
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> solo.catalog.<Long>read(Catalog.View::entries) == 0);
+        solo.until(() -> solo.catalog.<Long>read(Catalog.View::entries) == 0);
     }
 
     /// Otherwise the deletion of the directory is refused because of undecided files in it, and the directory
@@ -125,13 +121,11 @@ final class LargeChangesTest {
         CompletableFuture<Void> mayCommit = solo.holdProposals();
         Path file = Files.writeString(solo.folder.resolve("x/f"), "new");
         solo.replica().hint(new Hint.Dirty(RelativePath.of("x/f"), Hint.Cause.CLOSED));
-        Awaitility.await().until(() -> solo.proposals() > 1);
+        solo.until(() -> solo.proposals() > 1);
         Files.delete(file);
         Files.delete(solo.folder.resolve("x"));
         solo.replica().hint(new Hint.Dirty(RelativePath.of("x"), Hint.Cause.DELETED));
-        // Wait until the loop has handled the hint.
-        solo.replica().status().join();
-        solo.replica().status().join();
+        solo.turn();
         mayCommit.complete(null);
         assertCatalogIsFolder(0);
     }
@@ -178,10 +172,8 @@ final class LargeChangesTest {
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(solo.folder.resolve("run/d0/socket")));
             solo.peerDeletes("run/d0");
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> solo.replica().status().join().unplaceable().stream()
-                            .anyMatch(problem -> problem.reason().contains("socket")));
+            solo.until(() -> solo.status().unplaceable().stream()
+                    .anyMatch(problem -> problem.reason().contains("socket")));
         }
         assertThat(solo.folder.resolve("run/d0/socket")).exists();
     }

@@ -8,13 +8,11 @@ import dev.lockstep.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two people open a document at the same time, and the other node's lock file is committed first.
 final class LockFilesTest {
     private static final String LOCK = ".~lock.plan.odt#";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     private Path home;
@@ -81,7 +78,7 @@ final class LockFilesTest {
         int before = solo.proposals();
         Files.writeString(file, "ours, again");
         solo.replica().hint(new Hint.Dirty(RelativePath.of(LOCK), Hint.Cause.CLOSED));
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() > before);
+        solo.until(() -> solo.proposals() > before);
         solo.peerEdits(LOCK, "theirs");
         held.complete(null);
         solo.awaitSettled();
@@ -100,7 +97,7 @@ final class LockFilesTest {
         solo.stop();
         long decided = solo.logIndex();
         held.complete(null);
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.logIndex() > decided);
+        solo.until(() -> solo.logIndex() > decided);
         solo.startWithLog();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
         assertThat(solo.conflictCopies()).isEmpty();
@@ -113,7 +110,7 @@ final class LockFilesTest {
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve(".#notes.txt.1.4"), "ours");
         solo.replica().hint(new Hint.Dirty(RelativePath.of(".#notes.txt.1.4"), Hint.Cause.CLOSED));
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() > before);
+        solo.until(() -> solo.proposals() > before);
         solo.peerCreates(".#notes.txt.1.4", "theirs");
         held.complete(null);
         solo.awaitSettled();
@@ -131,7 +128,7 @@ final class LockFilesTest {
         int before = solo.proposals();
         Files.writeString(file, "ours");
         solo.replica().hint(new Hint.Dirty(RelativePath.of(LOCK), Hint.Cause.CLOSED));
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() > before);
+        solo.until(() -> solo.proposals() > before);
         return held;
     }
 
@@ -144,7 +141,7 @@ final class LockFilesTest {
         int before = solo.proposals();
         saving.call();
         solo.replica().hint(new Hint.Dirty(RelativePath.of(path), Hint.Cause.CLOSED));
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() > before);
+        solo.until(() -> solo.proposals() > before);
         solo.peerCreates(path, "theirs");
         held.complete(null);
         solo.awaitSettled();

@@ -16,9 +16,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A program writes a new file slowly. The clock moves only while the test waits.
 final class NewFilesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long PAUSE_NANOS = DirtyPaths.UNFINISHED_NANOS / 3;
 
     @TempDir
@@ -35,12 +31,10 @@ final class NewFilesTest {
     private SoloFolder solo;
     private RelativePath path = RelativePath.of("a");
     private Path file;
-    private final AtomicLong nowNanos = new AtomicLong(1);
 
     @BeforeEach
     void found() throws IOException {
         solo = new SoloFolder(home);
-        solo.clock = nowNanos::get;
         file = solo.folder.resolve("a");
         solo.start();
     }
@@ -112,7 +106,7 @@ final class NewFilesTest {
         append("one ");
         pass(PAUSE_NANOS);
         append("two ");
-        solo.replica().barrier(false).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        solo.barrier(false);
         assertThat(inCatalog().orElseThrow().content()).isEqualTo(SoloFolder.file("one two "));
     }
 
@@ -120,13 +114,10 @@ final class NewFilesTest {
     void barrierThatComparesTheFolderDoesNotWaitForTheProgram() throws Exception {
         create();
         append("one ");
-        long latestNanos = nowNanos.get() + DirtyPaths.UNFINISHED_NANOS / 2;
         CompletableFuture<Void> passed = solo.replica().barrier(true);
         append("two ");
-        Awaitility.await().atMost(PATIENCE).until(() -> {
-            pass(nowNanos.get() < latestNanos ? DirtyPaths.SETTLE_NANOS : 0);
-            return passed.isDone();
-        });
+        pass(DirtyPaths.UNFINISHED_NANOS / 2);
+        assertThat(passed).isCompleted();
     }
 
     /// Git writes its objects like this.
@@ -137,7 +128,7 @@ final class NewFilesTest {
         Files.delete(written);
         hint(Hint.Cause.CREATED);
         await("whole");
-        assertThat(nowNanos.get()).isLessThan(DirtyPaths.UNFINISHED_NANOS);
+        assertThat(solo.nowNanos()).isLessThan(DirtyPaths.UNFINISHED_NANOS);
     }
 
     /// The file was created before its directory was watched.
@@ -149,7 +140,7 @@ final class NewFilesTest {
         Files.writeString(file, begun);
         solo.wallClock = InstantSource.fixed(Files.getLastModifiedTime(file).toInstant());
         solo.replica().hint(new Hint.DirtySubtree(path.parent()));
-        turn();
+        solo.turn();
         append("two ");
         pass(DirtyPaths.SETTLE_NANOS);
         pass(PAUSE_NANOS);
@@ -183,17 +174,8 @@ final class NewFilesTest {
         solo.replica().hint(new Hint.Dirty(path, cause));
     }
 
-    /// Moves the clock; the loop has handled everything due before and after.
     private void pass(long nanos) {
-        turn();
-        nowNanos.addAndGet(nanos);
-        turn();
-    }
-
-    private void turn() {
-        for (int i = 0; i < 3; i++) {
-            boolean _ = solo.replica().status().join().isSettled();
-        }
+        solo.pass(Duration.ofNanos(nanos));
     }
 
     private Optional<Entry> inCatalog() {
@@ -201,11 +183,6 @@ final class NewFilesTest {
     }
 
     private void await(String content) {
-        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> {
-            pass(DirtyPaths.SETTLE_NANOS);
-            return inCatalog()
-                    .filter(entry -> entry.content().equals(SoloFolder.file(content)))
-                    .isPresent();
-        });
+        solo.until(() -> inCatalog().map(Entry::content).equals(Optional.of(SoloFolder.file(content))));
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +26,7 @@ final class OutdatedRulesTest {
         for (String name : List.of("secret", "letter")) {
             node.replica().hint(new Hint.Dirty(RelativePath.of(name), Hint.Cause.CLOSED));
         }
-        node.replica().barrier(false).get(20, TimeUnit.SECONDS);
+        node.barrier(false);
 
         assertThat(node.recorded("letter")).isNotNull();
         assertThat(node.recorded("secret")).isNull();

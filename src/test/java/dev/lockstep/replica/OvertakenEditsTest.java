@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +37,7 @@ final class OvertakenEditsTest {
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("page"), content);
         var _ = solo.replica().barrier(true);
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> solo.proposals() > before);
+        solo.until(() -> solo.proposals() > before);
         solo.peerEdits("page", "release 2");
         solo.peerEdits("page", "release 3");
         mayCommit.complete(null);

@@ -2,10 +2,10 @@ package dev.lockstep.replica;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.folder.NativeFolderRoot;
+import dev.lockstep.folder.OrdinaryUser;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Attributes;
@@ -25,7 +25,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +78,7 @@ final class OwnersTest {
         awaitThere("f");
         Object inode = Files.getAttribute(solo.folder.resolve("f"), "unix:ino");
         solo.peerCommits(owners("f", WEB, WEB));
-        Awaitility.await().until(() -> owner("f").equals(WEB + ":" + WEB));
+        solo.until(() -> owner("f").equals(WEB + ":" + WEB));
         assertThat(Files.getAttribute(solo.folder.resolve("f"), "unix:ino")).isEqualTo(inode);
         assertNothingIsProposed();
     }
@@ -91,8 +90,11 @@ final class OwnersTest {
 
     @Test
     void ownerThatMayNotBeSetIsNeverReportedAsAnEdit() throws Exception {
-        assumeFalse(isRoot(), "root may set any");
-        assertWhatCannotBeSetIsKept(WEB, "is not set here");
+        OrdinaryUser.own(home);
+        OrdinaryUser.run(() -> {
+            assertWhatCannotBeSetIsKept(WEB, "is not set here");
+            return null;
+        });
     }
 
     private void assertWhatCannotBeSetIsKept(String name, String reason) throws Exception {
@@ -125,7 +127,7 @@ final class OwnersTest {
                         SoloFolder.file("two"),
                         new Attributes(0640, 2, STRANGER, "")),
                 "two");
-        Awaitility.await().until(() -> solo.files().containsValue("two"));
+        solo.until(() -> solo.files().containsValue("two"));
         assertThat(owner("f")).isEqualTo(WEB + ":" + WEB);
         assertNothingIsProposed();
     }
@@ -158,7 +160,7 @@ final class OwnersTest {
         awaitThere("f");
         solo.peerCommits(owners("f", NUMBER, NUMBER));
         for (String path : new String[] {"directory", "f"}) {
-            Awaitility.await().until(() -> owner(path).equals(NAMELESS + ":" + NAMELESS));
+            solo.until(() -> owner(path).equals(NAMELESS + ":" + NAMELESS));
         }
         assertNothingIsProposed();
         assertThat(unset()).isEmpty();
@@ -218,7 +220,7 @@ final class OwnersTest {
         assertThat(unset()).isEqualTo("group root is not set here, user root is not set here");
 
         solo.peerCommits(owners("jail", "root", "root"));
-        Awaitility.await().until(() -> owner("jail").equals("root:root"));
+        solo.until(() -> owner("jail").equals("root:root"));
         give("jail/f", "root");
         assertNothingIsProposed();
         solo.stop();
@@ -279,7 +281,7 @@ final class OwnersTest {
         Entry payroll = solo.entry("payroll");
         solo.peerCommits(
                 Change.SetAttributes.between(payroll.id(), payroll.attributes(), new Attributes(0640, 1, "", "")));
-        Awaitility.await().until(() -> allowed("payroll").equals("640 "));
+        solo.until(() -> allowed("payroll").equals("640 "));
         assertNothingIsProposed();
     }
 
@@ -461,7 +463,7 @@ final class OwnersTest {
     // --- the disk ---
 
     private void awaitThere(String path) {
-        Awaitility.await().until(() -> Files.exists(solo.folder.resolve(path), LinkOption.NOFOLLOW_LINKS));
+        solo.until(() -> Files.exists(solo.folder.resolve(path), LinkOption.NOFOLLOW_LINKS));
     }
 
     private void assertNothingIsProposed() {
@@ -472,7 +474,7 @@ final class OwnersTest {
     }
 
     private String unset() {
-        return solo.replica().status().join().ownersUnset();
+        return solo.status().ownersUnset();
     }
 
     /// User and group.

@@ -14,10 +14,10 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Edits without a new stamp, because the clock of the file system ticks slowly.
 final class RacyStampsTest {
     private static final long TICK_NANOS = 1_500_000_000L;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     private Path home;
@@ -55,17 +54,17 @@ final class RacyStampsTest {
     void editOfTheSameSizeAndTimeWithinOneTickIsFoundThroughItsHint() throws Exception {
         editUnseenBy(() -> {
             hint();
-            Awaitility.await().atMost(PATIENCE).until(() -> holds("one"));
+            solo.until(() -> holds("one"));
         });
         hint();
-        Awaitility.await().atMost(PATIENCE).until(() -> holds("two"));
+        solo.until(() -> holds("two"));
     }
 
     @Test
     void editOfTheSameSizeAndTimeWithinOneTickIsFoundAfterRestart() throws Exception {
         editUnseenBy(() -> {
             hint();
-            Awaitility.await().atMost(PATIENCE).until(() -> holds("one"));
+            solo.until(() -> holds("one"));
             solo.stop();
         });
         solo.start();
@@ -77,8 +76,8 @@ final class RacyStampsTest {
     void editUnderARestoredTimeIsFoundAfterRestart() throws Exception {
         Files.writeString(file, "one");
         hint();
-        Awaitility.await().atMost(PATIENCE).until(() -> holds("one"));
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        solo.until(() -> holds("one"));
+        solo.until(() -> {
             hint();
             return isSettled();
         });
@@ -94,14 +93,14 @@ final class RacyStampsTest {
     void fileIsReadOnceMoreAndThenNotAgain() throws Exception {
         Files.writeString(file, "one");
         hint();
-        Awaitility.await().atMost(PATIENCE).until(() -> holds("one"));
-        Awaitility.await().atMost(PATIENCE).until(() -> {
-            solo.replica().barrier(true).join();
+        solo.until(() -> holds("one"));
+        solo.until(() -> {
+            solo.barrier(true);
             return isSettled();
         });
         int before = reads.get();
         for (int i = 0; i < 3; i++) {
-            solo.replica().barrier(true).join();
+            solo.barrier(true);
         }
         assertThat(reads).hasValue(before);
     }
@@ -111,13 +110,13 @@ final class RacyStampsTest {
         Files.writeString(file, "one");
         solo.awaitSettled();
         solo.peerEdits("a", "two");
-        Awaitility.await().atMost(PATIENCE).until(() -> Files.readString(file).equals("two"));
+        solo.until(() -> Files.readString(file).equals("two"));
         int before = reads.get();
         solo.replica().hint(new Hint.Dirty(RelativePath.of("a"), Hint.Cause.MOVED_IN));
-        solo.replica().barrier(true).join();
+        solo.barrier(true);
         assertThat(reads).hasValue(before);
         hint();
-        solo.replica().barrier(false).join();
+        solo.barrier(false);
         assertThat(reads).hasValueGreaterThan(before);
     }
 
@@ -132,12 +131,16 @@ final class RacyStampsTest {
 
     /// Writes "one", waits until it is found, and overwrites it with "two": size, mtime and ctime stay the same.
     private void editUnseenBy(Act finding) throws Exception {
-        clockStopsAtNanos = System.currentTimeMillis() * 1_000_000L;
+        // Earlier than the time that the kernel gives the next write.
+        Instant now = Instant.ofEpochMilli(System.currentTimeMillis() - 100);
+        clockStopsAtNanos = now.toEpochMilli() * 1_000_000L;
+        solo.wallClock = InstantSource.fixed(now);
         Files.writeString(file, "one");
         FileTime time = Files.getLastModifiedTime(file);
         finding.run();
         Files.writeString(file, "two");
         Files.setLastModifiedTime(file, time);
+        solo.wallClock = InstantSource.fixed(now.plusNanos(2 * TICK_NANOS));
     }
 
     private boolean holds(String content) {

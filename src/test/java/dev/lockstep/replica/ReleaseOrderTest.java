@@ -12,11 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A release is published by a link, or by two directories that change their names.
 final class ReleaseOrderTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String LARGE = "x".repeat(FolderReplica.INLINE_BYTES_MAX + 1);
 
     @TempDir
@@ -65,10 +61,10 @@ final class ReleaseOrderTest {
         solo.peerCommits(new Change.Put(
                 solo.place("site"), Optional.of(before.id()), before.revision(), link(text), new Attributes(0777, 1)));
         solo.peerCreates("later", "placed");
-        await(() -> Files.exists(solo.folder.resolve("later")));
+        solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(Files.readSymbolicLink(link)).hasToString("site.1");
         receiveLargeFile();
-        await(() -> Files.readSymbolicLink(link).toString().equals(text));
+        solo.until(() -> Files.readSymbolicLink(link).toString().equals(text));
         assertThat(solo.folder.resolve("site.2/large")).exists();
     }
 
@@ -92,13 +88,13 @@ final class ReleaseOrderTest {
                 link("site.2"),
                 new Attributes(0777, 1)));
         solo.peerCreates("later", "placed");
-        await(() -> Files.exists(solo.folder.resolve("later")));
+        solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(Files.readSymbolicLink(site)).hasToString("site.1");
         try (var _ = Files.newByteChannel(solo.folder.resolve("site.2/f0"), StandardOpenOption.WRITE)) {
             receiveLargeFile();
-            await(() -> Files.readSymbolicLink(site).toString().equals("site.2"));
+            solo.until(() -> Files.readSymbolicLink(site).toString().equals("site.2"));
         }
-        await(() -> Files.size(site.resolve("f0")) == LARGE.length());
+        solo.until(() -> Files.size(site.resolve("f0")) == LARGE.length());
     }
 
     @Test
@@ -111,12 +107,12 @@ final class ReleaseOrderTest {
             solo.peerCommits(new Change.Put(solo.place(at), Optional.empty(), Revision.NONE, link(name), attributes));
         }
         for (String name : List.of("tosite.1", "tonowhere", "to..", "to_etc")) {
-            await(() -> Files.isSymbolicLink(solo.folder.resolve(name)));
+            solo.until(() -> Files.isSymbolicLink(solo.folder.resolve(name)));
         }
         assertThat(Files.isSymbolicLink(solo.folder.resolve("tosite.2"))).isFalse();
         receiveLargeFile();
-        await(() -> Files.isSymbolicLink(solo.folder.resolve("tosite.2")));
-        await(() -> Files.isSymbolicLink(solo.folder.resolve("to.")));
+        solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("tosite.2")));
+        solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("to.")));
     }
 
     @Test
@@ -127,11 +123,11 @@ final class ReleaseOrderTest {
                 new Change.Relocation(solo.entry("site.1").id(), solo.place("site.2")),
                 new Change.Relocation(solo.entry("site.2").id(), solo.place("site.1")))));
         solo.peerCreates("later", "placed");
-        await(() -> Files.exists(solo.folder.resolve("later")));
+        solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.10");
         receiveLargeFile();
-        await(() -> Files.exists(solo.folder.resolve("site.1/large")));
-        await(() -> Files.readString(solo.folder.resolve("site.2/f0")).equals("site.10"));
+        solo.until(() -> Files.exists(solo.folder.resolve("site.1/large")));
+        solo.until(() -> Files.readString(solo.folder.resolve("site.2/f0")).equals("site.10"));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.20");
     }
 
@@ -149,10 +145,10 @@ final class ReleaseOrderTest {
                         link("site.2"),
                         new Attributes(0777, 1))));
         solo.peerCreates("later", "placed");
-        await(() -> Files.exists(solo.folder.resolve("later")));
+        solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.10");
         receiveLargeFile();
-        await(() -> Files.isSymbolicLink(solo.folder.resolve("site.1")));
+        solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("site.1")));
         assertThat(solo.folder.resolve("old/f0")).hasContent("site.10");
     }
 
@@ -198,9 +194,5 @@ final class ReleaseOrderTest {
 
     private static Content link(String target) {
         return new Content.Symlink(Bytes.utf8(target));
-    }
-
-    private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(PATIENCE).until(condition);
     }
 }

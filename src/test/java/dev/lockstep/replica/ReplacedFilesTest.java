@@ -17,7 +17,6 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,9 +110,9 @@ final class ReplacedFilesTest {
         });
         solo.start();
         solo.peerEdits("a", "two");
-        await("the exchange", () -> !written.isEmpty());
+        solo.until(() -> !written.isEmpty());
         written.getFirst().get();
-        await("what the program wrote", () -> solo.files().containsValue("ONE"));
+        solo.until(() -> solo.files().containsValue("ONE"));
         programs.shutdown();
         solo.awaitSettled();
         assertThat(solo.files()).containsValue("ONE");
@@ -148,7 +146,7 @@ final class ReplacedFilesTest {
             solo.peerCommits(new Change.Move(List.of(
                     new Change.Relocation(solo.entry("a").id(), solo.place("b")),
                     new Change.Relocation(solo.entry("b").id(), solo.place("a")))));
-            await("the exchange", () -> Files.readString(file).equals("two"));
+            solo.until(() -> Files.readString(file).equals("two"));
         });
         assertThat(last).containsOnlyKeys("a", "b").doesNotContainValue(Inotify.MOVED_FROM);
     }
@@ -178,7 +176,7 @@ final class ReplacedFilesTest {
 
     private void replaceByPeer(String content) {
         solo.peerEdits("a", content);
-        await("the replacement", () -> Files.readString(file).equals(content));
+        solo.until(() -> Files.readString(file).equals(content));
     }
 
     private static byte[] bytes(String text) {
@@ -189,13 +187,6 @@ final class ReplacedFilesTest {
         return solo.state
                 .resolve("history")
                 .resolve(Digest.of(Bytes.utf8(content)).toString());
-    }
-
-    private void await(String fact, Callable<Boolean> look) {
-        Awaitility.await(fact).atMost(Duration.ofSeconds(20)).until(() -> {
-            solo.requireNoDefect();
-            return look.call();
-        });
     }
 
     /// A root that records the files for which a lease is requested.

@@ -7,9 +7,7 @@ import dev.lockstep.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A user moves a directory out of the folder, and back while its deletion is being proposed.
 class ReturnedDirectoryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     Path home;
@@ -51,7 +48,7 @@ class ReturnedDirectoryTest {
     }
 
     private void awaitProposals(int count) {
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.proposals() >= count);
+        solo.until(() -> solo.proposals() >= count);
     }
 
     private long entries() {

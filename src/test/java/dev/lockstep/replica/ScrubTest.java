@@ -11,11 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,8 +21,9 @@ import org.junit.jupiter.api.Test;
 /// Files whose content is damaged although their stamps did not change. There are no peers: good copies come from
 /// the history.
 class ScrubTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final String GOOD = "good ".repeat(2000);
+    /// Too large for the log, which would bring it back.
+    private static final String LARGE = GOOD.repeat(10);
 
     private Path home;
     private SoloFolder solo;
@@ -54,17 +53,30 @@ class ScrubTest {
     }
 
     private Scrub.Progress scrub() {
-        solo.scrub().start();
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(50))
-                .until(() -> !solo.scrub().progress().isRunning());
+        solo.startScrub();
+        return awaitScrubEnded();
+    }
+
+    private Scrub.Progress awaitScrubEnded() {
+        solo.untilOtherThread(() -> !solo.scrub().progress().isRunning());
         return solo.scrub().progress();
+    }
+
+    private void scrubUntilDamageIsFound() {
+        solo.startScrub();
+        solo.untilOtherThread(() -> solo.scrub().progress().files() == 1);
+        assertThat(solo.scrub().progress().damaged()).hasSize(1);
+        solo.turn();
     }
 
     /// Creates a replicated file, and then changes a byte of it on disk.
     private Path spoilt() throws IOException {
+        return spoilt(GOOD);
+    }
+
+    private Path spoilt(String content) throws IOException {
         Path file = solo.folder.resolve("f");
-        Files.writeString(file, GOOD);
+        Files.writeString(file, content);
         solo.start();
         try (Decay decay = new Decay(file)) {
             solo.awaitSettled();
@@ -107,30 +119,48 @@ class ScrubTest {
     void rotIsNoEditHoweverTheFileIsTouched() throws Exception {
         Path file = spoilt();
         var before = solo.entry("f");
-        solo.scrub().start();
-        Awaitility.await()
-                .atMost(SOON)
-                .until(() -> !solo.scrub().progress().damaged().isEmpty());
+        scrubUntilDamageIsFound();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
-        solo.replica().barrier(true).join();
+        solo.barrier(true);
         assertThat(solo.entry("f").content()).isEqualTo(before.content());
         keep(GOOD);
-        Awaitility.await().atMost(SOON).until(() -> Files.readString(file).equals(GOOD));
+        solo.until(() -> Files.readString(file).equals(GOOD));
         solo.awaitSettled();
         assertThat(solo.entry("f").content()).isEqualTo(before.content());
     }
 
+    /// Its damage was found, and cannot be repaired.
+    private Path damagedWithoutACopy() throws IOException {
+        Path file = spoilt(LARGE);
+        for (String part : List.of("staged", "history")) {
+            for (String copy : solo.names(part)) {
+                Files.delete(solo.state.resolve(part).resolve(copy));
+            }
+        }
+        scrubUntilDamageIsFound();
+        assertThat(solo.status().isSettled()).isFalse();
+        return file;
+    }
+
+    @Test
+    void repairGoesOnAfterARestart() throws Exception {
+        Path file = damagedWithoutACopy();
+        solo.stop();
+        keep(LARGE);
+        solo.start();
+        assertThat(file).hasContent(LARGE);
+    }
+
+    /// Nobody has a good copy, so a conflict would leave the name to bytes that never come.
     @Test
     void editOfRottenFileIsAnEdit() throws Exception {
-        Path file = spoilt();
-        solo.scrub().start();
-        Awaitility.await()
-                .atMost(SOON)
-                .until(() -> !solo.scrub().progress().damaged().isEmpty());
+        Path file = damagedWithoutACopy();
         Files.writeString(file, "written anew");
         solo.awaitSettled();
         assertThat(solo.entry("f").content()).isEqualTo(SoloFolder.file("written anew"));
         assertThat(file).hasContent("written anew");
+        assertThat(solo.conflictCopies()).isEmpty();
+        awaitScrubEnded();
         assertThat(scrub().damaged()).isEmpty();
     }
 

@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Contents that are on disk when the log may be truncated.
 final class SyncPointsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     private Path home;
@@ -67,7 +64,7 @@ final class SyncPointsTest {
         assertThat(solo.names("history")).containsExactly(digest("one"));
         for (int i = 0; i < 20; i++) {
             // Each scan of the path causes another attempt to place the file.
-            solo.replica().barrier(true).join();
+            solo.barrier(true);
             assertThat(solo.names("staged")).containsExactly(digest("two"));
         }
 
@@ -84,7 +81,7 @@ final class SyncPointsTest {
         peerCreates("f", "one");
         syncPoint();
         int met = faults.met();
-        Awaitility.await().until(() -> faults.met() > met + 2);
+        solo.until(() -> faults.met() > met + 2);
         faults.clear();
 
         solo.awaitSettled();
@@ -157,11 +154,11 @@ final class SyncPointsTest {
         solo.start();
         faults.set("syncfs", Errno.DEVICE_FAILED);
         long logIndex = solo.catalog.appliedIndex();
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
         assertThat(solo.lostWrites.get()).hasMessageContaining("the device failed");
 
         faults.clear();
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
         assertThat(solo.replica().isSyncingFailing()).isTrue();
         assertThat(solo.syncedIndex).hasValueLessThan(logIndex);
     }
@@ -169,21 +166,19 @@ final class SyncPointsTest {
     /// A restart would not help: the next process could not write either.
     @Test
     void nodeWhoseDiskIsFullGoesOnUntilThereHasBeenRoomForAWhile() throws Exception {
-        AtomicLong sinceNanos = new AtomicLong();
-        solo.clock = () -> System.nanoTime() + sinceNanos.get();
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
         long logIndex = solo.catalog.appliedIndex();
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
-        sinceNanos.addAndGet(Duration.ofHours(1).toNanos());
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
+        solo.pass(Duration.ofHours(1));
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
         faults.clear();
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
         assertThat(solo.lostWrites.get()).isNull();
 
-        sinceNanos.addAndGet(Duration.ofMinutes(11).toNanos());
-        assertThat(solo.replica().syncPoint(logIndex)).failsWithin(PATIENCE);
+        solo.pass(Duration.ofMinutes(11));
+        assertThat(solo.ended(solo.replica().syncPoint(logIndex))).isCompletedExceptionally();
         assertThat(solo.lostWrites.get()).hasMessageContaining("no space left");
     }
 
@@ -196,8 +191,8 @@ final class SyncPointsTest {
         faults.set("createExclusive", Errno.NO_SPACE);
         peerCreates("f", "one");
         solo.peerEdits("f", "two");
-        assertThat(solo.replica().syncPoint(solo.catalog.appliedIndex())).failsWithin(PATIENCE);
-        solo.requireNoDefect();
+        assertThat(solo.ended(solo.replica().syncPoint(solo.catalog.appliedIndex())))
+                .isCompletedExceptionally();
         faults.clear();
         syncPoint();
         assertThat(solo.names("history")).containsExactly(digest("one"));
@@ -207,11 +202,11 @@ final class SyncPointsTest {
     void pointIsMadeByItselfWhenSomethingIsNotDurable() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
-        Awaitility.await().atMost(PATIENCE).until(() -> solo.syncedIndex.get() == solo.catalog.appliedIndex());
+        solo.until(() -> solo.syncedIndex.get() == solo.catalog.appliedIndex());
     }
 
     private void syncPoint() {
-        assertThat(solo.replica().syncPoint(solo.catalog.appliedIndex())).succeedsWithin(PATIENCE);
+        solo.answer(solo.replica().syncPoint(solo.catalog.appliedIndex()));
     }
 
     private void peerCreates(String name, String content) {

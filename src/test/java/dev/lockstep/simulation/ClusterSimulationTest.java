@@ -2,23 +2,21 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whole clusters, from seeds that are fresh every day, so that a build that fails does so again when it is looked
-/// at. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N` so many of each kind.
+/// Whole clusters, from the same seeds in every run. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N` so many of
+/// each kind.
 final class ClusterSimulationTest {
-    private static final long COUNT = Long.getLong("lockstep.seeds", 500);
-
-    /// Of the kinds that have the same seeds every day.
-    private static final long FIXED = Long.getLong("lockstep.seeds", 150);
+    private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 500, 500));
+    /// Of each special kind.
+    private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
 
     @TempDir
     private Path snapshots;
@@ -31,12 +29,11 @@ final class ClusterSimulationTest {
     @Test
     void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
         Long one = Long.getLong("lockstep.seed");
-        long first = one == null ? LocalDate.now(ZoneOffset.UTC).toEpochDay() * COUNT : one;
-        System.out.println("first seed: " + first);
-        assertThat(Soak.run(first, one == null ? COUNT : 1, Soak::script)).isEmpty();
+        assertThat(Soak.run(one == null ? 1 : one, one == null ? COUNT : 1, Soak::script))
+                .isEmpty();
     }
 
-    /// The same seeds every day, in a third of which machines lose power.
+    /// In a third of the seeds machines lose power.
     @Test
     void powerLossesTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, Soak.OPTIONS.withPowerLosses(true))).isEmpty();

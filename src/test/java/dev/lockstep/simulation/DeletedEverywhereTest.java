@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Several servers unpack the same release, and delete one of its directories soon after. Some of their proposals
 /// are committed only after the first deletions.
 class DeletedEverywhereTest {
-    private static final int SEEDS = 250;
+    private static final int SEEDS = Effort.of(40, 250, 2500);
     private static final int MACHINES = 3;
     private static final RelativePath DIRECTORY = RelativePath.of("app/only");
 

@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.RelativePath;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class GrowingFileTest {
     private static final int OTHER = 2;
     private static final RelativePath LOG = RelativePath.of("app.log");
     private static final Setting SETTING = new Setting(1, 3, 1, true, Long.MAX_VALUE, 2 * MILLI, false);
-    private static final int STRIDE = Integer.getInteger("lockstep.exhaustive.stride", 8);
+    private static final int STRIDE = Effort.of(23, 5, 1);
 
     @TempDir
     private Path snapshots;

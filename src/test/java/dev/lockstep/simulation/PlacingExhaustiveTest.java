@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
@@ -19,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// All short sequences of what a program does to three names, each with a kill before every disk operation and
 /// every write of the folder index, on the node where it is done and on one where it is placed.
 ///
-/// Of the pairs every n-th is tried, of the sequences of three every n cubed; `-Dlockstep.exhaustive.stride=1`
-/// tries all.
+/// Of the pairs every n-th is tried, of the sequences of three every n squared; `./test --soak` tries all.
 final class PlacingExhaustiveTest {
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 4_000 * MILLI;
@@ -28,7 +28,9 @@ final class PlacingExhaustiveTest {
     private static final int ORIGIN = 1;
     private static final int OTHER = 2;
     private static final int OPERATIONS_MAX = 2_000;
-    private static final int STRIDE = Integer.getInteger("lockstep.exhaustive.stride", 16);
+    /// No divisor in common with the size of the alphabet, or all sequences would begin with the same few letters.
+    private static final int STRIDE = Effort.of(23, 5, 1);
+
     private static final Setting SETTING = new Setting(1, 3, 1, true, Long.MAX_VALUE, 2 * MILLI, false);
 
     private static final RelativePath A = RelativePath.of("a");
@@ -86,7 +88,7 @@ final class PlacingExhaustiveTest {
         return switch (letters(number).size()) {
             case 1 -> 1;
             case 2 -> STRIDE;
-            default -> STRIDE * STRIDE * STRIDE;
+            default -> STRIDE * STRIDE;
         };
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
@@ -33,7 +34,7 @@ class ReplacedDirectoryTest {
 
     @Test
     void whatWasDeletedStaysDeleted() {
-        for (int seed = 0; seed < 150; seed++) {
+        for (int seed = 0; seed < Effort.of(25, 150, 1500); seed++) {
             random = new Random(seed);
             lines.clear();
             atMillis = 1000;
@@ -60,7 +61,7 @@ class ReplacedDirectoryTest {
     /// As WordPress updates a plug-in.
     @Test
     void directoryThatIsReplacedByTwoRenamesLacksNoFileElsewhere() {
-        for (int seed = 0; seed < 60; seed++) {
+        for (int seed = 0; seed < Effort.of(10, 60, 600); seed++) {
             random = new Random(seed);
             lines.clear();
             atMillis = 1000;

@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class SameReleaseTest {
     @Test
     void noConflictCopyRemains() {
         boolean wasAnyCopied = false;
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Effort.of(40, 400); seed++) {
             lines.clear();
             Random random = new Random(seed);
             for (int machine = 1; machine <= 3; machine++) {

@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A person drags a directory out of the folder, and back at once.
 class TakenOutDirectoryTest {
-    private static final int RUNS = 20;
+    private static final int RUNS = Effort.of(5, 20, 200);
     /// More than one proposal holds.
     private static final int FILES = 70;
     private static final double MILLIS_MAX = 10;

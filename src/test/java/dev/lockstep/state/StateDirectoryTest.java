@@ -8,6 +8,7 @@ import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -188,9 +189,8 @@ final class StateDirectoryTest {
     @Test
     void holderOfPortIsNamed() throws Exception {
         PortHolder ports = new PortHolder(Machine.real());
-        int port;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = taken.getLocalPort();
+        int port = FreePorts.next();
+        try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", port);
             assertThatThrownBy(() -> ports.requireFree("HTTP", address))
                     .isInstanceOf(StartRefused.class)

@@ -11,9 +11,8 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -81,23 +79,13 @@ final class RatisCluster extends LogCluster {
     }
 
     static List<Member> members(int size, List<NodeKey> keys) throws IOException {
-        // An address of the cluster's own: no other one takes the ports of nodes that are down.
-        Random random = new Random();
-        String host = "127.77.%d.%d".formatted(random.nextInt(256), random.nextInt(256));
         List<Member> members = new ArrayList<>();
-        List<ServerSocket> held = new ArrayList<>();
         for (int number = 1; number <= size; number++) {
-            // All are held until all are known, so that they differ.
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host));
-            held.add(socket);
-            Address address = new Address(host, socket.getLocalPort());
+            Address address = new Address("127.0.0.1", FreePorts.next());
             StoreId store = keys.isEmpty()
                     ? new StoreId("%016x".formatted(number))
                     : keys.get(number - 1).store();
             members.add(new Member(new NodeId("node" + number), store, address));
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
         }
         return List.copyOf(members);
     }

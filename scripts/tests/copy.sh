@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# Makes DIRECTORY a repository of its own with the sources of this checkout, committed or not: copy.sh DIRECTORY
+# What was built there before stays.
+set -eu -o pipefail
+root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
+
+mkdir -p -- "$1"
+tar --create --directory "$root" --exclude ./.git --exclude ./target --exclude ./data --exclude node_modules . \
+  | tar --extract --no-same-owner --directory "$1"
+cd -- "$1"
+git init --quiet
+git config user.name "A test"
+git config user.email test@example.invalid
+git config commit.gpgSign false
+git add --all
+git commit --quiet --allow-empty --message "The sources under test"

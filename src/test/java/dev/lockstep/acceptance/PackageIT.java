@@ -1,0 +1,36 @@
+package dev.lockstep.acceptance;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// From a checkout that was never built to packages that servers install.
+@Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the second one uses what the first has compiled
+final class PackageIT {
+    @TempDir
+    private static Path checkout;
+
+    @Test
+    @Order(1)
+    void firstStartRunsTheDemoAlthoughTheTrainingFails() throws Exception {
+        Scripts.run("first_start.sh", checkout.toString());
+    }
+
+    @Test
+    @Order(2)
+    void packagesAreInstalledUpgradedAndPurged() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.assumeInstalled("rpmbuild", "openssl", "curl");
+        assumeTrue(Files.exists(Scripts.ROOT.resolve("target/debian/.complete")), ".ci/install makes the Debian");
+        Scripts.run("package.sh", checkout.toString());
+    }
+}

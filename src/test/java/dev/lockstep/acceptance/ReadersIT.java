@@ -1,0 +1,16 @@
+package dev.lockstep.acceptance;
+
+import dev.lockstep.effort.Effort;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Joining as `docs/readers.md` and `docs/moving.md` describe it.
+@Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
+final class ReadersIT {
+    @Test
+    void readersAndOlderCopiesJoin() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.run("readers.py", Integer.toString(Effort.of(3, 10)), Integer.toString(Effort.of(1_000, 10_000)));
+    }
+}

@@ -1,0 +1,48 @@
+package dev.lockstep.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.it.Shell;
+import dev.lockstep.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs the scripts of `scripts/tests`.
+final class Scripts {
+    static final Path ROOT = Path.of("").toAbsolutePath();
+    static final int MINUTES_MAX = 30;
+
+    private static final int PORTS = 10;
+
+    private Scripts() {}
+
+    /// Skips the test unless root runs it.
+    static void assumeRoot() {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make servers and disks");
+    }
+
+    /// Skips the test unless these programs are installed.
+    static void assumeInstalled(String... programs) throws IOException, InterruptedException {
+        for (String program : programs) {
+            Shell.Ended found = Shell.run(ROOT, List.of("sh", "-c", "command -v " + program), Duration.ofMinutes(1));
+            assumeTrue(found.code() == 0, program + " is not installed; .ci/install installs it");
+        }
+    }
+
+    /// The script has to succeed. It may listen on ten ports from `$TEST_PORT` on.
+    static void run(String script, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "TEST_PORT=" + FreePorts.nextRange(PORTS),
+                "LOCKSTEP_JAVA_OPTS=" + System.getProperty("lockstep.it.flags", ""),
+                ROOT.resolve("scripts/tests").resolve(script).toString()));
+        command.addAll(List.of(arguments));
+        Shell.Ended ended = Shell.run(ROOT, command, Duration.ofMinutes(MINUTES_MAX - 1));
+        System.out.println(ended.output());
+        assertThat(ended.code()).as(ended.output()).isZero();
+    }
+}

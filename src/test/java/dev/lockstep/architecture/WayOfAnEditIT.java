@@ -1,0 +1,125 @@
+package dev.lockstep.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cluster.Peers;
+import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.model.Address;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.node.FatalErrors;
+import dev.lockstep.node.Node;
+import dev.lockstep.node.NodeConfig;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Follows one saved file through two real nodes, and compares its way with the table in `ARCHITECTURE.md`. To step
+/// through it, set a breakpoint in [#passed]: it stops at each station, with the way there on the stack.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class WayOfAnEditIT {
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| \\d+ \\| `([a-z.]+)` \\| ([^|]+) \\| `(\\w+)` \\|");
+    /// These may come at any moment of the way.
+    private static final Pattern ASIDE = Pattern.compile("(sync|snapshot|deciding|periodic)\\..*");
+
+    @TempDir
+    private Path home;
+
+    @AutoClose
+    private final FatalErrors fatal = new FatalErrors();
+
+    private final Map<String, Station> way = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    private record Station(String name, String thread, String type) {}
+
+    @Test
+    void editPassesTheStationsOfTheArchitecture() throws Exception {
+        Peers peers = Peers.parse("a=127.0.0.1:" + FreePorts.next() + ",b=127.0.0.1:" + FreePorts.next());
+        try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<Node> other = starting.submit(() -> start("b", peers));
+            try (Node a = start("a", peers);
+                    Node b = other.get()) {
+                // On a busy machine the leader may change meanwhile, which makes it another way.
+                Awaitility.await("an edit under one leader")
+                        .atMost(Duration.ofMinutes(1))
+                        .pollInSameThread()
+                        .until(() -> isSavedOnFollower(a, b));
+            }
+        }
+        assertThat(way.values()).containsExactlyElementsOf(documented());
+    }
+
+    private boolean isSavedOnFollower(Node a, Node b) throws IOException {
+        NodeStatus before = a.status();
+        if (!before.inSync()
+                || !b.status().inSync()
+                || before.appliedIndex() != b.status().appliedIndex()) {
+            return false;
+        }
+        boolean isLeading = before.role().equals("leader");
+        save("hello" + before.appliedIndex(), home.resolve(isLeading ? "b" : "a"), home.resolve(isLeading ? "a" : "b"));
+        return a.status().term() == before.term() && a.status().role().equals(before.role());
+    }
+
+    private void save(String name, Path follower, Path leader) throws IOException {
+        Path written = Files.writeString(home.resolve(name), "Hello");
+        way.clear();
+        FailPoint.observe(this::passed);
+        try {
+            Files.move(written, follower.resolve(name));
+            Awaitility.await("the last station")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> way.containsKey("placing.created"));
+        } finally {
+            FailPoint.observe(null);
+        }
+        assertThat(leader.resolve(name)).hasContent("Hello");
+    }
+
+    /// Stations that both nodes pass count once.
+    private void passed(FailPoint point) {
+        String station = point.toString();
+        if (!ASIDE.matcher(station).matches()) {
+            String caller = StackWalker.getInstance()
+                    .walk(frames -> frames.map(StackWalker.StackFrame::getFileName)
+                            .filter(file -> !file.equals("WayOfAnEditIT.java") && !file.equals("FailPoint.java"))
+                            .findFirst()
+                            .orElseThrow());
+            // Without the names of the node and its cluster, and without a number.
+            String thread = Thread.currentThread().getName().replaceAll("^.*@.*-|[-\\d]+$", "");
+            way.putIfAbsent(station, new Station(station, thread, caller.replace(".java", "")));
+        }
+    }
+
+    private static List<Station> documented() throws IOException {
+        return ROW.matcher(Files.readString(Path.of("ARCHITECTURE.md")))
+                .results()
+                .map(row -> new Station(row.group(1), row.group(2), row.group(3)))
+                .toList();
+    }
+
+    private Node start(String name, Peers peers) throws Exception {
+        Path folder = home.resolve(name);
+        return Node.start(
+                new NodeConfig(
+                        new NodeId(name), folder, NodeConfig.defaultState(folder), peers, new Address("127.0.0.1", 0)),
+                _ -> {},
+                fatal);
+    }
+}

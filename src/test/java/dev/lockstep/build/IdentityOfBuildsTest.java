@@ -1,0 +1,84 @@
+package dev.lockstep.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.it.Shell;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The version, commit and package version that `identify.sh` gives a build.
+final class IdentityOfBuildsTest {
+    private static final Path SCRIPT = Path.of("scripts/build/identify.sh").toAbsolutePath();
+
+    @TempDir
+    private Path home;
+
+    private Properties identify(String version) throws IOException, InterruptedException {
+        Shell.in(home, "'%s' %s out/build.properties".formatted(SCRIPT, version));
+        Properties written = new Properties();
+        try (Reader file = Files.newBufferedReader(home.resolve("out/build.properties"))) {
+            written.load(file);
+        }
+        return written;
+    }
+
+    /// All in the same second.
+    private String commit(String text) throws IOException, InterruptedException {
+        return Shell.in(home, """
+                git init --quiet && echo %s > source && git add source
+                GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' git -c user.name=test -c user.email=test@example.invalid \
+                  -c commit.gpgSign=false commit --quiet --message test
+                git rev-parse HEAD | cut -c 1-8
+                """.formatted(text)).strip();
+    }
+
+    @Test
+    void commitIsNamedAndChangedSourcesAreMarked() throws Exception {
+        assertThat(identify("1.0")).containsEntry("version", "1.0").containsEntry("commit", "");
+        String commit = commit("one");
+        assertThat(identify("1.0")).containsEntry("commit", commit);
+        Files.writeString(home.resolve("source"), "two");
+        assertThat(identify("1.0")).containsEntry("commit", commit + "-dirty");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '|',
+            value = {
+                "dpkg; dpkg --compare-versions %s lt %s",
+                "rpm; test $(rpm --eval '%%{lua: print(rpm.vercmp(\"%s\", \"%s\"))}') = -1"
+            })
+    void eachBuildIsAnUpgradeOfTheOneBefore(String program, String isOlder) throws Exception {
+        assumeTrue(succeeds("command -v " + program), program + " is not installed");
+        // The packages of the first releases had this version.
+        List<String> versions = new ArrayList<>(List.of("0.1.0~SNAPSHOT"));
+        for (int number = 0; number < 11; number++) {
+            commit("text" + number);
+            versions.add(identify("0.1.0-SNAPSHOT").getProperty("package"));
+        }
+        versions.add(identify("0.1.0").getProperty("package"));
+        versions.add(identify("0.1.1-SNAPSHOT").getProperty("package"));
+        for (int next = 1; next < versions.size(); next++) {
+            String question = isOlder.formatted(versions.get(next - 1), versions.get(next));
+            assertThat(succeeds(question)).as(question).isTrue();
+        }
+    }
+
+    private boolean succeeds(String script) throws IOException, InterruptedException {
+        return Shell.run(home, List.of("sh", "-c", script), Duration.ofMinutes(1))
+                        .code()
+                == 0;
+    }
+}

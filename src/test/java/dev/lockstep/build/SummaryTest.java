@@ -1,0 +1,51 @@
+package dev.lockstep.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SummaryTest {
+    @TempDir
+    private Path reports;
+
+    /// Of a test that passed, and of one with this result.
+    private Summary with(String result) throws Exception {
+        Files.writeString(reports.resolve("TEST-a.xml"), """
+                <testsuite>
+                  <testcase classname="dev.SomeIT" name="first"/>
+                  <testcase classname="dev.SomeIT" name="second">%s</testcase>
+                </testsuite>
+                """.formatted(result));
+        Summary summary = new Summary();
+        summary.read(reports);
+        return summary;
+    }
+
+    @Test
+    void skippedTestFailsOnlyAStrictRun() throws Exception {
+        assertThat(with("<skipped/>").isGreen(false)).isTrue();
+        assertThat(with("<skipped/>").isGreen(true)).isFalse();
+    }
+
+    @Test
+    void runWithAFailureOrWithoutTestsIsRed() throws Exception {
+        assertThat(new Summary().isGreen(false)).isFalse();
+        assertThat(with("<error/><rerunError/>").isGreen(false)).isFalse();
+    }
+
+    @Test
+    void repeatedTestPassesAndIsListed() throws Exception {
+        Summary summary = with("<flakyFailure message='too late'/>");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        summary.print(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .endsWith("defect to mend:\n  SomeIT#second: too late\n2 passed, 0 failed, 0 skipped\n");
+        assertThat(summary.isGreen(true)).isTrue();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.lockstep.effort;
+
+import java.util.Locale;
+
+/// The level of a test run, from `-Dlockstep.effort`. It sets the number of rounds and seeds, never which tests run.
+public enum Effort {
+    /// `./test`
+    QUICK,
+    /// `./test --all`, and tests that are run by name
+    ALL,
+    /// `./test --soak`
+    SOAK;
+
+    private static final Effort CHOSEN =
+            valueOf(System.getProperty("lockstep.effort", "all").toUpperCase(Locale.ROOT));
+
+    public static int of(int quick, int all, int soak) {
+        return switch (CHOSEN) {
+            case QUICK -> quick;
+            case ALL -> all;
+            case SOAK -> soak;
+        };
+    }
+
+    /// The same at both everyday levels.
+    public static int of(int all, int soak) {
+        return of(all, all, soak);
+    }
+
+    public static boolean isSoak() {
+        return CHOSEN == SOAK;
+    }
+}

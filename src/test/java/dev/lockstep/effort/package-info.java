@@ -1,0 +1,5 @@
+/// How many rounds tests make.
+@NullMarked
+package dev.lockstep.effort;
+
+import org.jspecify.annotations.NullMarked;

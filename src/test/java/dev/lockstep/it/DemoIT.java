@@ -1,0 +1,31 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The README's first minute, with three real nodes: the one integration test that plain `./test` runs.
+final class DemoIT {
+    @TempDir
+    private Path home;
+
+    @Test
+    void savedFilesAreOnAllNodesAfterTheBarrier() throws Exception {
+        byte[] large = new SelfDescribing("node1", 1, 2_000_000).bytes();
+        try (Demo _ = Demo.start(home)) {
+            Files.writeString(home.resolve("data/node1/hello.txt"), "Hello World!");
+            Files.write(home.resolve("data/node1/large"), large);
+
+            Shell.Ended synced = Launch.command(home, "sync", "--all");
+
+            assertThat(synced.code()).as(synced.output()).isZero();
+            for (Path folder : new Path[] {home.resolve("data/node2"), home.resolve("data/node3")}) {
+                assertThat(folder.resolve("hello.txt")).hasContent("Hello World!");
+                assertThat(folder.resolve("large")).hasBinaryContent(large);
+            }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.lockstep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Fresh seeds for as long as `-Dlockstep.soak.minutes` says: only `./test --soak` runs it, since it may
+/// find what no change has caused.
+@Timeout(value = 7, unit = TimeUnit.DAYS)
+final class FreshSeeds {
+    private static final long SEEDS_AT_ONCE = 500;
+
+    @Test
+    void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
+        Soak.silence();
+        long first = new SecureRandom().nextLong(1L << 48);
+        long endNanos = System.nanoTime()
+                + Duration.ofMinutes(Long.getLong("lockstep.soak.minutes", 60)).toNanos();
+        List<String> violations = new ArrayList<>();
+        for (long seed = first; System.nanoTime() < endNanos; seed += SEEDS_AT_ONCE) {
+            violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::script));
+        }
+        assertThat(violations).isEmpty();
+    }
+}
