@@ -131,7 +131,8 @@ public final class InotifyWatcher implements FolderWatch {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         drains.put(name, drained);
         try {
-            Path cookie = Files.createFile(barrier.resolve(name));
+            // It may exist: an earlier run was killed between these two lines.
+            Path cookie = Files.write(barrier.resolve(name), new byte[0]);
             Files.delete(cookie);
         } catch (IOException failure) {
             drains.remove(name);

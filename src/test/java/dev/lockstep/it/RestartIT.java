@@ -93,8 +93,8 @@ final class RestartIT {
             area.write(cluster.node(1), "f" + round, "committed " + round);
             area.write(cluster.node(3), "g" + round, "committed " + round);
             for (Node node : cluster.nodes()) {
-                assertThat(node.face().sync(false, Duration.ofSeconds(10)).statusCode())
-                        .isEqualTo(200);
+                var barrier = node.face().sync(false, SOON);
+                assertThat(barrier.statusCode()).as(barrier.body()).isEqualTo(200);
             }
             for (Node node : cluster.nodes()) {
                 node.kill9();

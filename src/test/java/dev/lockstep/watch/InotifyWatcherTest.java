@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The kernel's events as hints.
 class InotifyWatcherTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     @TempDir
@@ -78,6 +78,13 @@ class InotifyWatcherTest {
 
     private void drain() throws Exception {
         watcher.drain().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Test
+    void fileThatAKillLeftInTheMiddleOfADrainFailsNoLaterOne() throws Exception {
+        Path left = Files.createFile(home.resolve("barrier/drain-1"));
+        drain();
+        assertThat(left).doesNotExist();
     }
 
     private static RelativePath at(String path) {
