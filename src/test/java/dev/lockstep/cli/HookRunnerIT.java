@@ -132,7 +132,8 @@ final class HookRunnerIT {
                         "--file=" + hooks,
                         "--state=" + home.resolve("state"),
                         "--api=127.0.0.1:" + node.getAddress().getPort())
-                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         ProcessHandle command = awaitProcess("command");
         ProcessHandle daemon = awaitProcess("daemon");

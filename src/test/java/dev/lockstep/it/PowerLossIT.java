@@ -26,12 +26,13 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// The power goes while files are written on all nodes. Each node's folder and state stand on a disk of their
 /// own, or the folder alone, while the state keeps all that was written. The disk is cut off between two writes;
 /// the journal is replayed before the node starts again, and the machine is said to have booted
 /// (`lockstep.bootId`). The writers sync each file; a file that was not synced yet is not judged.
-/// `-Dlockstep.rounds` says how often, 4 if not given.
+/// `-Dlockstep.rounds` says how often.
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each run says what is on the disks: see found
 final class PowerLossIT {
@@ -42,6 +43,7 @@ final class PowerLossIT {
     private final List<Disk> disks = new ArrayList<>();
     private final Map<String, Integer> synced = new ConcurrentHashMap<>();
     private final Set<String> unjudged = ConcurrentHashMap.newKeySet();
+    private final Set<String> everTorn = new HashSet<>();
     private final Set<Node> powerless = ConcurrentHashMap.newKeySet();
     private Path home;
     private LocalCluster cluster;
@@ -163,8 +165,9 @@ final class PowerLossIT {
 
     /// What was synced and not yet committed when the power went may stand beside what the cluster has agreed on,
     /// as a conflict copy or a recovered file.
-    private void assertNothingLost(String when) throws IOException {
+    private void assertNothingLost(String when) throws IOException, InterruptedException {
         Set<String> torn = Set.copyOf(unjudged);
+        everTorn.addAll(torn);
         for (Node node : cluster.nodes()) {
             List<String> wrong = new ArrayList<>();
             Set<String> standing = new HashSet<>();
@@ -175,8 +178,8 @@ final class PowerLossIT {
                     String name = file.getFileName().toString();
                     boolean isOfKnownFile = cluster.nodes().stream().anyMatch(one -> name.startsWith(one.id()))
                             && torn.stream().noneMatch(one -> name.equals(one) || name.startsWith(one + " "));
-                    if (version.isEmpty() && isOfKnownFile) {
-                        wrong.add("nobody wrote what is in " + name);
+                    if (version.isEmpty() && isOfKnownFile && !isLeftByItsWriter(node, file)) {
+                        wrong.add("nobody wrote the " + Files.size(file) + " bytes in " + name);
                     }
                 }
             }
@@ -187,5 +190,17 @@ final class PowerLossIT {
             });
             assertThat(wrong).as("on %s after %s", node.id(), when).isEmpty();
         }
+    }
+
+    /// After a loss the log wins, also if its revision is no whole version: the writer's own node may have
+    /// committed the file between emptying and writing, or as an earlier loss left it. No other node may.
+    private boolean isLeftByItsWriter(Node node, Path file) throws IOException, InterruptedException {
+        String name = file.getFileName().toString();
+        if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {
+            return false;
+        }
+        JsonNode current = node.face().history(name).get("revisions").get(0);
+        return name.startsWith(current.get("node").asString() + "-")
+                && current.get("digest").asString().endsWith(Sha256.of(file));
     }
 }
