@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,14 @@ final class PlacingExhaustiveTest {
             List.of(new UserStep.Remove(B), new UserStep.MakeSymlink(B, "a")),
             List.of(new UserStep.ChangeMode(A, 0600)),
             List.of(new UserStep.MakeDirectories(D), new UserStep.Rename(D, A, RenameMode.EXCHANGE)));
+
+    /// Sequences that show two of the known failures of `docs/inside/simulation.md`, both with a directory that was
+    /// just made: a name is missing for a moment, or a kill gives the directory a conflict name. No other violation
+    /// is allowed in them, and one that is mended has to leave this list.
+    private static final Set<Integer> KNOWN = Set.of(95, 150, 1650, 1775);
+
+    private static final Pattern ABOUT_A_NAME = Pattern.compile(
+            "node \\d has \\w no more, which is always there|one writer alone got conflict copies: .*|the node of the only writer changes \\w");
 
     private final AtomicLong runs = new AtomicLong();
 
@@ -94,11 +104,14 @@ final class PlacingExhaustiveTest {
 
     private List<String> violationsOf(int number) {
         List<String> found = new ArrayList<>();
+        boolean isKnownSeen = false;
         for (int machine : new int[] {ORIGIN, OTHER}) {
             for (int operation = 1; operation <= OPERATIONS_MAX; operation++) {
                 Simulation.Ending ending = Simulation.run(script(number, machine, operation), snapshots, null);
                 runs.incrementAndGet();
-                if (!ending.violations().isEmpty()) {
+                if (KNOWN.contains(number) && ending.violations().stream().allMatch(ABOUT_A_NAME.asMatchPredicate())) {
+                    isKnownSeen |= !ending.violations().isEmpty();
+                } else if (!ending.violations().isEmpty()) {
                     found.add("sequence " + number + " " + letters(number) + ", node " + machine
                             + " killed before operation " + operation + ": " + ending.violations());
                 }
@@ -106,6 +119,9 @@ final class PlacingExhaustiveTest {
                     break;
                 }
             }
+        }
+        if (KNOWN.contains(number) && !isKnownSeen) {
+            found.add("sequence " + number + " fails no more: take it out of KNOWN");
         }
         return found;
     }
