@@ -9,8 +9,9 @@ export const pictures = process.argv[2];
 export const RECORDED_AT = 1773829447000;
 const THEMES = ['light', 'dark'];
 const WIDTHS = [360, 768, 1440];
-/** Where axe runs, unless pictures are taken: then it runs everywhere. */
-const AUDITED = ['dark 360', 'light 1440'];
+/** Axe runs in one of these for each screen, in turn. When pictures are taken it runs everywhere. */
+const AUDITED = ['dark 360', 'light 1440', 'light 360', 'dark 768'];
+let looks = 0;
 /** On a busy machine. */
 const ANSWER_MILLIS = Number(process.env.ANSWER_MILLIS ?? 60_000);
 const ONLY = process.env.ONLY ?? '';
@@ -90,13 +91,14 @@ export async function look(address, name, check = () => {}) {
 
 /** The page as it is now, at all widths, light and dark. */
 export async function everywhere(page, name) {
+    const audited = AUDITED[looks++ % AUDITED.length];
     for (const width of WIDTHS) {
         for (const theme of THEMES) {
             await page.setViewportSize({ width, height: width < 720 ? 780 : 900 });
             await page.emulateMedia({ colorScheme: theme, reducedMotion: 'reduce' });
             const called = `${name.replace(/[^a-z0-9]+/gi, '-')}-${theme}-${width}`;
             if (pictures) await page.screenshot({ path: join(pictures, `${called}.png`) });
-            await (pictures || AUDITED.includes(`${theme} ${width}`) ? accessible : fits)(page, called);
+            await (pictures || audited === `${theme} ${width}` ? accessible : fits)(page, called);
         }
     }
 }

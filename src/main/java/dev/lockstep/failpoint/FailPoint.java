@@ -1,6 +1,8 @@
 package dev.lockstep.failpoint;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | `panic` | the process ends at once, as by SIGKILL |
 /// | `panic:N` | the same, but at the N-th time |
+/// | `panic-if:DIRECTORY` | the same, but only while the directory has a file with the name of the point |
 /// | `sleep:N` | the thread waits for N milliseconds, each time |
 /// | `error` | an `IOException`, each time, if the point can throw one |
 /// | `defect` | an `IllegalStateException`, each time |
@@ -77,6 +80,8 @@ public enum FailPoint {
     private sealed interface Action {
         record Panic(int time, AtomicInteger reached) implements Action {}
 
+        record PanicIf(Path directory) implements Action {}
+
         record Sleep(long millis) implements Action {}
 
         record Fail() implements Action {}
@@ -95,10 +100,11 @@ public enum FailPoint {
 
     private static Action action(String text) {
         String[] words = text.split(":", 2);
-        int number = words.length == 1 ? 1 : Integer.parseInt(words[1]);
+        String argument = words.length == 1 ? "1" : words[1];
         return switch (words[0]) {
-            case "panic" -> new Action.Panic(number, new AtomicInteger());
-            case "sleep" -> new Action.Sleep(number);
+            case "panic" -> new Action.Panic(Integer.parseInt(argument), new AtomicInteger());
+            case "panic-if" -> new Action.PanicIf(Path.of(argument));
+            case "sleep" -> new Action.Sleep(Integer.parseInt(argument));
             case "error" -> new Action.Fail();
             case "defect" -> new Action.Throw();
             default -> throw new IllegalArgumentException("unknown action of a fail point: " + text);
@@ -128,6 +134,12 @@ public enum FailPoint {
                     case null -> false;
                     case Action.Panic(int time, AtomicInteger reached) -> {
                         if (reached.incrementAndGet() == time) {
+                            Runtime.getRuntime().halt(KILLED);
+                        }
+                        yield false;
+                    }
+                    case Action.PanicIf(Path directory) -> {
+                        if (Files.exists(directory.resolve(toString()))) {
                             Runtime.getRuntime().halt(KILLED);
                         }
                         yield false;

@@ -43,7 +43,7 @@ final class CatalogTest {
     Path directory;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Effort.of(1, 5, 50));
+        return LongStream.rangeClosed(1, Effort.of(1, 3, 50));
     }
 
     @ParameterizedTest

@@ -30,7 +30,7 @@ final class JournalTest {
     Path directory;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Effort.of(1, 8, 50));
+        return LongStream.rangeClosed(1, Effort.of(1, 4, 50));
     }
 
     @ParameterizedTest

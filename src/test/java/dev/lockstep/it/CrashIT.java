@@ -9,10 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +40,9 @@ final class CrashIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final Duration REACHED = Duration.ofMinutes(2);
     private static final int KILLED = 137;
+
+    private static final Set<FailPoint> AT_A_START = EnumSet.of(
+            FailPoint.INCARNATION_COUNTED, FailPoint.RUN_RECORDED, FailPoint.INSTALL_VERIFIED, FailPoint.INSTALL_DONE);
 
     private static final int LIVES_ROUNDS = 5;
     private static final String GROWING = "growing.log";
@@ -118,12 +125,22 @@ final class CrashIT {
     void killAtFailPointLosesNothing(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
-        victim.kill9();
+        Path trigger =
+                Files.createDirectories(cluster.home().resolve("triggers")).resolve(point.toString());
+        List<String> armed = armed(trigger.getParent());
+        // The process that the last case started can die at any point, which saves most cases a start.
+        boolean needsStart = AT_A_START.contains(point) || !victim.runsWith(armed);
+        if (needsStart) {
+            victim.kill9();
+        }
         if (point == FailPoint.INSTALL_VERIFIED || point == FailPoint.INSTALL_DONE) {
             cutLogPast();
         }
-        victim.startWith(List.of("-Dlockstep.failpoints=" + point + "=panic"));
-        victim.start();
+        Files.createFile(trigger);
+        victim.startWith(armed);
+        if (needsStart) {
+            victim.start();
+        }
         Await.until(
                 "it is ready or dead",
                 SOON,
@@ -138,9 +155,16 @@ final class CrashIT {
             throw neverReached;
         }
         assertThat(victim.awaitEnd().code()).isEqualTo(KILLED);
-        victim.startWith(List.of());
+        Files.delete(trigger);
         victim.start();
         judge(point.toString());
+    }
+
+    /// Makes a node die at each point as soon as the directory has a file of its name.
+    private static List<String> armed(Path triggers) {
+        return List.of(Stream.of(FailPoint.values())
+                .map(point -> point + "=panic-if:" + triggers)
+                .collect(Collectors.joining(",", "-Dlockstep.failpoints=", "")));
     }
 
     /// Commits until the running nodes have taken so many snapshots that a third node needs one.

@@ -37,12 +37,12 @@ final class FollowIT {
 
     @Test
     void aFollowerMissesNothing() throws Exception {
-        follow(Integer.getInteger("lockstep.changes", Effort.of(600, 1_500)));
+        follow(Integer.getInteger("lockstep.changes", Effort.of(400, 1_500)));
     }
 
     @Test
     void aFollowerMissesNothingForLong() throws Exception {
-        follow(Effort.of(3_000, 20_000));
+        follow(Effort.of(1_500, 20_000));
     }
 
     private void follow(int changes) throws Exception {

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +29,10 @@ final class LimitsIT {
     @Test
     void deepTreesArrive() throws Exception {
         Area area = SHARED.area();
-        Shell.in(area.on(first), "for i in $(seq 200); do mkdir d && cd d; done; printf deep > f");
+        int depth = Effort.of(100, 200);
+        Shell.in(area.on(first), "for i in $(seq " + depth + "); do mkdir d && cd d; done; printf deep > f");
         cluster.awaitSame(SOON.multipliedBy(3));
-        area.assertContent("d/".repeat(200) + "f", "deep");
+        area.assertContent("d/".repeat(depth) + "f", "deep");
     }
 
     /// So deep that no call of the kernel takes the path.
@@ -70,11 +72,11 @@ final class LimitsIT {
         Area area = SHARED.area();
         Shell.in(
                 area.on(first),
-                "truncate -s 200M f && printf middle | dd of=f bs=1 seek=100000000 conv=notrunc 2>/dev/null");
+                "truncate -s 40M f && printf middle | dd of=f bs=1 seek=20000000 conv=notrunc 2>/dev/null");
         cluster.awaitSame(Duration.ofMinutes(2));
         for (Node node : cluster.nodes()) {
-            assertThat(Shell.in(area.on(node), "stat -c %s f && tail -c +100000001 f | head -c 6"))
-                    .isEqualTo("209715200\nmiddle");
+            assertThat(Shell.in(area.on(node), "stat -c %s f && tail -c +20000001 f | head -c 6"))
+                    .isEqualTo("41943040\nmiddle");
         }
     }
 

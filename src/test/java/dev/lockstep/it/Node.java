@@ -29,6 +29,7 @@ final class Node {
     private boolean isStopped;
     private Path output;
     private List<String> nextFlags = List.of();
+    private List<String> runningFlags = List.of();
 
     /// @param flags of its virtual machine, besides the usual ones
     Node(Path home, String id, String peers, String http, List<String> flags) {
@@ -79,6 +80,11 @@ final class Node {
         nextFlags = List.copyOf(more);
     }
 
+    /// Whether its process was started with these flags of [#startWith].
+    boolean runsWith(List<String> more) {
+        return isAlive() && runningFlags.equals(more);
+    }
+
     /// Starts the process by the one command that starts it every time.
     void start() throws IOException {
         startUnder(List.of());
@@ -97,6 +103,7 @@ final class Node {
         builder.environment().put("MALLOC_ARENA_MAX", "2");
         builder.environment().put("LC_ALL", "C.UTF-8");
         isStopped = false;
+        runningFlags = nextFlags;
         process = builder.redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(log().toFile()))
                 .start();
