@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whole clusters, from the same seeds in every run. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N` so many of
-/// each kind.
+/// Whole clusters, from the same seeds in every run. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N`
+/// so many of each kind.
 final class ClusterSimulationTest {
     private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 500, 500));
     /// Of each special kind.
