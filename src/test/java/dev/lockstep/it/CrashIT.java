@@ -125,9 +125,9 @@ final class CrashIT {
     void killAtFailPointLosesNothing(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
-        Path trigger =
-                Files.createDirectories(cluster.home().resolve("triggers")).resolve(point.toString());
-        List<String> armed = armed(trigger.getParent());
+        Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
+        Path trigger = triggers.resolve(point.toString());
+        List<String> armed = armed(triggers);
         // The process that the last case started can die at any point, which saves most cases a start.
         boolean needsStart = AT_A_START.contains(point) || !victim.runsWith(armed);
         if (needsStart) {

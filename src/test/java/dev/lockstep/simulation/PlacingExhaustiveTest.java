@@ -60,7 +60,7 @@ final class PlacingExhaustiveTest {
     private static final Set<Integer> KNOWN = Set.of(95, 150, 1650, 1775);
 
     private static final Pattern ABOUT_A_NAME = Pattern.compile(
-            "node \\d has \\w no more, which is always there|one writer alone got conflict copies: .*|the node of the only writer changes \\w");
+            "node \\d has \\S+ no more, which is always there|one writer alone got conflict copies: .*|the node of the only writer changes \\S+");
 
     private final AtomicLong runs = new AtomicLong();
 
