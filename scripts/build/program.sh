@@ -31,5 +31,7 @@ if [ "${PIPESTATUS[0]}" -ne 0 ]; then
   echo "lockstep: the build failed; see $PWD/target/build.log" >&2
   exit 1
 fi
+# The Java runtime prints errors about the caches of another jar.
+[ target/node.aot -nt target/lockstep.jar ] || rm -f target/*.aot
 # With the time of the beginning: a source that was saved since then is not in this build.
 mv target/.building target/.built

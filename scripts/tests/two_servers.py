@@ -64,7 +64,9 @@ class Site:
         self.servers = self.all[:2]
 
     def invitation(self):
-        return self.one.ask("invite").stdout.split()[1:]
+        answer = self.one.ask("invite")
+        assert answer.returncode == 0, answer.stderr
+        return answer.stdout.split()[1:]
 
     def found(self):
         self.one.start("init", *naming(self.one))
