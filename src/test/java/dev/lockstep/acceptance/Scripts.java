@@ -41,7 +41,8 @@ final class Scripts {
                 "LOCKSTEP_JAVA_OPTS=" + System.getProperty("lockstep.it.flags", ""),
                 ROOT.resolve("scripts/tests").resolve(script).toString()));
         command.addAll(List.of(arguments));
-        Shell.Ended ended = Shell.run(ROOT, command, Duration.ofMinutes(MINUTES_MAX - 1));
+        // Not in the checkout, where commands would find the folders of a demo.
+        Shell.Ended ended = Shell.run(ROOT.resolve("target"), command, Duration.ofMinutes(MINUTES_MAX - 1));
         System.out.println(ended.output());
         assertThat(ended.code()).as(ended.output()).isZero();
     }
