@@ -7,7 +7,7 @@ import dev.lockstep.model.Member;
 /// @param standing the member's role after the change
 public record MemberChange(Member member, Standing standing) {
     public enum Standing {
-        /// Receives the log and does not vote.
+        /// Receives the log and does not vote. A member that votes already keeps its vote.
         LEARNER,
         /// A learner that never becomes a voter.
         READER,

@@ -438,6 +438,14 @@ public abstract class ConsensusContractTest {
                 .isCompleted();
     }
 
+    /// A node that installs a snapshot has no member list for a moment, and asks to be admitted again.
+    @Test
+    void aVoterThatAsksToBecomeALearnerKeepsItsVote() {
+        Member here = leader();
+        change(here, followers().getFirst(), Standing.LEARNER);
+        assertThat(cluster.log(here).members().voters()).containsExactlyInAnyOrderElementsOf(cluster.founders());
+    }
+
     @Test
     void leadershipIsHandedOver() {
         Member next = followers().getFirst();

@@ -46,6 +46,11 @@ record MemberChanges(
         if (change.standing() != Standing.GONE && RaftMembers.isNameTaken(change.member(), voters, learners)) {
             return failed("the cluster has a node " + change.member().node() + " with another store");
         }
+        boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
+        if (isVoter && (change.standing() == Standing.LEARNER || change.standing() == Standing.READER)) {
+            // Ratis leaves such a node in the role of a follower, and closes its log at its next election.
+            return CompletableFuture.completedFuture(now.getLogEntryIndex());
+        }
         SetConfigurationRequest request = new SetConfigurationRequest(
                 client,
                 server.getId(),
