@@ -186,10 +186,11 @@ final class UploadsIT {
             assertThat(face.post("/v1/conflicts/settle", body.formatted(copy, copyRevision, fileRevision, keep), SOON)
                             .statusCode())
                     .isEqualTo(412);
+            // Another node lists the conflicts, by its own catalog.
+            cluster.awaitSame(SOON);
+            assertThat(conflicts()).isEmpty();
         }
-        cluster.awaitSame(SOON);
         assertThat(area.files(cluster.node(3))).hasSize(4).containsKeys("file.txt", "copy.txt", "both.txt");
-        assertThat(conflicts()).isEmpty();
     }
 
     private List<JsonNode> conflicts() throws Exception {
