@@ -101,12 +101,15 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepEntriesFail", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}, {labels: '{instance="west2"}', value: 1}]
-  - name: a disk that is nearly full, and one whose size is unknown
+  - name: a disk that is nearly full, one whose size is unknown, and the small one of a witness
     interval: 1m
     input_series:
       - {series: 'lockstep_free_bytes{instance="west1"}', values: '4000000000x9'}
       - {series: 'lockstep_free_bytes{instance="west2"}', values: '6000000000x9'}
       - {series: 'lockstep_free_bytes{instance="west3"}', values: '-1x9'}
+      - {series: 'lockstep_free_bytes{instance="witness"}', values: '900000000x9'}
+      - {series: 'lockstep_disk_bytes{instance="witness"}', values: '1000000000x9'}
+      - {series: 'lockstep_disk_bytes{instance="west1"}', values: '100000000000x9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepDiskFull", alertstate="firing"})
         eval_time: 6m

@@ -59,11 +59,11 @@ groups:
           summary: "{{ $value }} entries cannot be written or read on {{ $labels.instance }}."
           description: "`lockstep doctor` on that server names them and the reason."
       - alert: LockstepDiskFull
-        expr: lockstep_free_bytes >= 0 and lockstep_free_bytes < 5e9
+        expr: lockstep_free_bytes >= 0 and lockstep_free_bytes < 5e9 unless lockstep_free_bytes > lockstep_disk_bytes / 4
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Less than 5 GB are free for the folder of {{ $labels.instance }}.
+          summary: Less than 5 GB, and less than a quarter of the disk, are free for the folder of {{ $labels.instance }}.
       - alert: LockstepWatchDegraded
         expr: lockstep_watch_degraded == 1
         for: 10m

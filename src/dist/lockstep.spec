@@ -32,7 +32,9 @@ mv "$home/LICENSE" "$home/share/docs" "$home/share/monitoring" %{buildroot}/usr/
 rm -r "$home/share"
 
 %pre
-getent passwd lockstep >/dev/null || useradd --system --user-group --no-create-home --home-dir /nonexistent --shell /sbin/nologin lockstep
+# userdel keeps a group that has other members.
+getent group lockstep >/dev/null || groupadd --system lockstep
+getent passwd lockstep >/dev/null || useradd --system --gid lockstep --no-create-home --home-dir /nonexistent --shell /sbin/nologin lockstep
 
 # A new node is started by `lockstep init` or `lockstep join`, an upgraded one here, once the old files are gone.
 %posttrans

@@ -79,6 +79,7 @@ final class MetricsText {
                         "1 while events are missed",
                         !status.watch().equals("ok")),
                 gauge("lockstep_watched_directories", "Directories with a watch", status.watchedDirectories()),
+                gauge("lockstep_disk_bytes", "Size of the folder's file system", status.diskBytes()),
                 gauge("lockstep_free_bytes", "Bytes free on the folder's file system", status.freeBytes()));
     }
 
