@@ -1,12 +1,12 @@
 // A day's work with the files of a real node.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import assert from 'node:assert/strict';
-import { RealNode } from './node.js';
+import { freeAddress, RealNode } from './node.js';
 import { browser, close, everywhere, open, said, test } from './tools.js';
 
 /** How many files the large folder has, and its largest directory. */
@@ -373,9 +373,47 @@ async function uploads() {
     });
 }
 
+/** The configuration is the one of docs/dashboard.md. */
+async function behindProxy() {
+    await task('the page works behind nginx, below a prefix', async () => {
+        const address = await freeAddress();
+        const manual = readFileSync(join(import.meta.dirname, '../../../docs/dashboard.md'), 'utf8');
+        const location = manual
+            .match(/```nginx\n(.*?)```/s)[1]
+            .replace('http://127.0.0.1:9001', real.address)
+            .replace('SECRET', real.run('access', 'add', 'proxy', '--role', 'write'));
+        const home = dirname(real.folder);
+        const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(one => `${one}_temp_path ${home};`);
+        writeFileSync(
+            join(home, 'nginx.conf'),
+            `daemon off; master_process off; pid ${home}/nginx.pid; error_log stderr; events {}
+             http { access_log off; ${temporary.join(' ')} server { listen ${address}; ${location} } }`,
+        );
+        const nginx = spawn('nginx', ['-e', 'stderr', '-c', join(home, 'nginx.conf')], { stdio: 'inherit' });
+        try {
+            write({ 'proxied/50% #1?.txt': 'first' });
+            sync();
+            execFileSync('curl', ['-sf', '--noproxy', '*', '--retry-connrefused', '--retry', '9', `${address}/shared/healthz`]);
+            const page = await open('files/proxied/', `http://${address}/shared`);
+            await drop(page, [outside('by proxy.bin', randomBytes(2 << 20))]);
+            await page.getByRole('link', { name: 'by proxy.bin' }).first().waitFor();
+            await page.getByRole('link', { name: '50% #1?.txt' }).first().click();
+            await page.getByText('first', { exact: true }).first().waitFor();
+            if (process.env.PICTURE) await page.screenshot({ path: process.env.PICTURE });
+            assert.deepEqual(
+                page.loaded.filter(url => !url.startsWith(`http://${address}/shared/`)),
+                [],
+            );
+            await close(page);
+        } finally {
+            nginx.kill();
+        }
+    });
+}
+
 export async function workingDay() {
     try {
-        
+        await behindProxy();
         await list();
         await previews();
         await uploads();

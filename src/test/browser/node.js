@@ -13,7 +13,7 @@ const CERTIFICATE =
 let reserved = Number(process.env.TEST_PORT ?? 0);
 
 /** One that the integration test has reserved; when run by hand, one that was free a moment ago. */
-async function freeAddress() {
+export async function freeAddress() {
     if (reserved) return `127.0.0.1:${reserved++}`;
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -23,7 +23,7 @@ export async function open(copy) {
     wanted = copy;
 
     try {
-        conflicts = (await get('/v1/conflicts')).conflicts;
+        conflicts = (await get('v1/conflicts')).conflicts;
         problem = null;
     } catch (refused) {
         problem = sentence(refused.message);
@@ -108,7 +108,7 @@ async function settle(keep, merged) {
     const { copy, copyRevision } = conflict;
     const fileRevision = merged ?? conflict.fileRevision;
     try {
-        const { path } = await post('/v1/conflicts/settle', { copy, copyRevision, fileRevision, keep });
+        const { path } = await post('v1/conflicts/settle', { copy, copyRevision, fileRevision, keep });
         await open('');
         say(...SETTLED[keep](conflict, path, merged));
     } finally {

@@ -31,7 +31,7 @@ function tell(name, data) {
 
 function connect() {
     source?.close();
-    const mine = new EventSource('/v1/events');
+    const mine = new EventSource('v1/events');
     source = mine;
     NAMES.forEach(name => mine.addEventListener(name, event => tell(name, JSON.parse(event.data))));
     mine.onerror = () => {

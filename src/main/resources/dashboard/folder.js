@@ -17,7 +17,7 @@ export const pathIn = path => address(path.replace(/\/$/, ''));
 export function url(resource, path, parameters = {}) {
     const query = new URLSearchParams(parameters);
     if (state.cluster?.verdict.kind === 'minority') query.set('consistency', 'local');
-    return `/v1/${resource}${path && '/'}${pathIn(path)}${query.size ? '?' : ''}${query}`;
+    return `v1/${resource}${path && '/'}${pathIn(path)}${query.size ? '?' : ''}${query}`;
 }
 
 const only = revision => (revision ? { 'If-Match': `"${revision}"` } : {});
@@ -27,22 +27,22 @@ const NOTHING_THERE = { 'If-None-Match': '*' };
 export const list = (path, at, excerpt) => get(url('list', path, { ...(at && { at }), ...excerpt }));
 /** Whether the person may add files to a directory. */
 export const mayAdd = async path => (await get(url('me', path))).mayAdd;
-export const logIndex = async () => (await get('/v1/changes')).index;
+export const logIndex = async () => (await get('v1/changes')).index;
 export const history = (path, limit) => get(url('history', path, { limit }));
 export const download = (path, revision, at, more) =>
     url('files', path, { ...(revision && { revision }), ...(at && { at }), ...more });
-export const search = (text, limit = 12) => get(`/v1/search?${new URLSearchParams({ q: text, limit })}`);
+export const search = (text, limit = 12) => get(`v1/search?${new URLSearchParams({ q: text, limit })}`);
 export const deletedBelow = async path => (await get(url('list', path, { deleted: true }))).deleted;
 /** When the last change up to a log index was made. */
 export const timeOf = async index =>
-    Date.parse((await get(`/v1/journal?before=${Number(index) + 1}&limit=1`)).changes[0]?.time ?? 0);
+    Date.parse((await get(`v1/journal?before=${Number(index) + 1}&limit=1`)).changes[0]?.time ?? 0);
 /** Deleted files below a directory, by deletion, newest first. */
 export const deletions = (path, limit) => get(url('deleted', path, { limit }));
 
 /** @param current the revision that the user saw, null if nothing was there */
 export async function restore(path, revision, current) {
     const restored = await post(
-        `/v1/restore/${address(path)}${revision ? `?revision=${revision}` : ''}`,
+        `v1/restore/${address(path)}${revision ? `?revision=${revision}` : ''}`,
         {},
         current === null ? NOTHING_THERE : only(current),
     );
@@ -51,14 +51,14 @@ export async function restore(path, revision, current) {
 }
 
 export async function remove(path, current) {
-    await ask(`/v1/files/${address(path)}`, { method: 'DELETE', headers: only(current) });
+    await ask(`v1/files/${address(path)}`, { method: 'DELETE', headers: only(current) });
     changedHere(path);
 }
 
 /** Replaces only the revision that the user saw; without one, nothing may be there. */
 export async function put(path, file, current, { onSent = () => {}, headers, signal } = {}) {
     const tag = await send(
-        `/v1/files/${address(path)}`,
+        `v1/files/${address(path)}`,
         file,
         { ...(current ? only(current) : NOTHING_THERE), ...headers },
         onSent,
@@ -69,13 +69,13 @@ export async function put(path, file, current, { onSent = () => {}, headers, sig
 }
 
 export async function move(path, to) {
-    await post(`/v1/move/${address(path)}`, { to });
+    await post(`v1/move/${address(path)}`, { to });
     changedHere(path);
 }
 
 /** Of a directory only itself. */
 export async function copy(path, to) {
-    await post(`/v1/copy/${address(path)}`, { to });
+    await post(`v1/copy/${address(path)}`, { to });
     changedHere(to);
 }
 
@@ -86,14 +86,14 @@ export async function everything(path) {
 }
 
 export async function makeDirectory(path) {
-    await ask(`/v1/directories/${address(path)}`, { method: 'PUT' });
+    await ask(`v1/directories/${address(path)}`, { method: 'PUT' });
     changedHere(path);
 }
 
 /** @param seen the log index of the listing that the user saw; what was changed later stays */
 export async function removeDirectory(path, seen) {
     let response;
-    do response = await ask(`/v1/directories/${address(path)}?until=${seen}`, { method: 'DELETE' });
+    do response = await ask(`v1/directories/${address(path)}?until=${seen}`, { method: 'DELETE' });
     while (response.status === 202);
     changedHere(path);
 }
@@ -106,7 +106,7 @@ export async function removeDirectory(path, seen) {
  * @return `{left, back}`: what stays as it is, and the wish that undoes this, but no later change
  */
 export async function rewind(path, wish, onDone = () => {}) {
-    const response = await ask(`/v1/rewind${path && '/'}${pathIn(path)}`, {
+    const response = await ask(`v1/rewind${path && '/'}${pathIn(path)}`, {
         method: 'POST',
         headers: { 'Content-Type': 'application/json' },
         body: JSON.stringify({ ...wish, plan: false }),

@@ -51,7 +51,7 @@ const orderedOn = (heading, line, about, note) =>
     );
 
 async function invite() {
-    const { command: line } = await post('/v1/members/invite');
+    const { command: line } = await post('v1/members/invite');
     orderedOn(
         'Add a node',
         line,
@@ -64,7 +64,7 @@ async function invite() {
 
 const lead = node =>
     attempt(async () => {
-        await post('/v1/leader/transfer', { node: node.node });
+        await post('v1/leader/transfer', { node: node.node });
         say(`${node.node} is the leader.`);
     });
 
@@ -74,7 +74,7 @@ const replace = node =>
         `The present ${node.node} stops being a member. You get the command that puts a new one in its place. Before the new one has all files, one node less may fail.`,
         `Replace ${node.node}`,
         async () => {
-            const { command: line } = await post('/v1/members/replace', { node: node.node });
+            const { command: line } = await post('v1/members/replace', { node: node.node });
             orderedOn(`Replace ${node.node}`, line, `The new ${node.node} takes all files from the other nodes.`);
         },
     );
@@ -85,7 +85,7 @@ const remove = node =>
         `Its files stay where they are, but are no longer kept the same. ${afterwards(voting().filter(one => one !== node))}`,
         `Remove ${node.node}`,
         async () => {
-            await post('/v1/members/remove', { node: node.node });
+            await post('v1/members/remove', { node: node.node });
             say(`${node.node} was removed.`);
             location.hash = 'nodes';
         },
@@ -103,7 +103,7 @@ async function verify() {
     try {
         let isDone = false;
         while (!isDone) {
-            const response = await ask('/v1/verify', {
+            const response = await ask('v1/verify', {
                 method: 'POST',
                 headers: { 'Content-Type': 'application/json' },
                 body: JSON.stringify({ deep: true, continue: !!report, timeoutMillis: READ_STEP_MILLIS }),

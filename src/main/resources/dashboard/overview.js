@@ -55,14 +55,14 @@ const resume = () =>
         'They are then deleted on all nodes. They stay in the history, from which each of them can be brought back.',
         'Delete them on all nodes',
         async () => {
-            await post('/v1/deletions/resume');
+            await post('v1/deletions/resume');
             say('Deletions go on.');
         },
     );
 
 const takeAgain = () =>
     attempt(async () => {
-        await post('/v1/deletions/restore');
+        await post('v1/deletions/restore');
         say('The missing files are taken from the other nodes.');
     });
 

@@ -98,7 +98,7 @@ async function readPlan() {
         const asked = wanted();
         const [path, wish] = JSON.parse(asked);
         try {
-            const found = await post(`/v1/rewind${path && '/'}${folder.pathIn(path)}`, wish);
+            const found = await post(`v1/rewind${path && '/'}${folder.pathIn(path)}`, wish);
             done = asked;
             if (asked === wanted()) [plan, problem] = [found, null];
         } catch (refused) {

@@ -39,7 +39,7 @@ export async function send(upload, onChange) {
         if (wasAway || received > offset) tries = 0;
         offset = received;
     }
-    ask(`/v1/uploads/${id}`, { method: 'DELETE' }).catch(() => {});
+    ask(`v1/uploads/${id}`, { method: 'DELETE' }).catch(() => {});
     return null;
 }
 
@@ -71,7 +71,7 @@ async function receivedOf(id, signal) {
     for (let wasAway = false; !signal.aborted; wasAway = true) {
         await pause();
         try {
-            return { ...(await get(`/v1/uploads/${id}`, { signal })), wasAway };
+            return { ...(await get(`v1/uploads/${id}`, { signal })), wasAway };
         } catch (refused) {
             if (!UNDECIDED.includes(refused.status ?? 0)) throw refused;
         }

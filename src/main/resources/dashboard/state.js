@@ -153,7 +153,7 @@ const SHOWN = ['created', 'edited', 'moved', 'deleted', 'conflict'];
 
 /** What changed before this page was opened. */
 async function recall() {
-    const { index, changes } = await get(`/v1/changes?agreed=true&last=${LINES_MAX}`);
+    const { index, changes } = await get(`v1/changes?agreed=true&last=${LINES_MAX}`);
     const shown = changes.filter(change => change.type !== 'directory' && SHOWN.includes(change.what));
     for (const { index, time, node, what, path, from, size } of shown)
         add({ at: Date.parse(time), node, what, path, from, count: 1, bytes: size ?? 0 }, index);
@@ -172,7 +172,7 @@ function pulse({ second, placed }) {
 export async function check() {
     try {
         const options = { signal: AbortSignal.timeout(ANSWER_MILLIS) };
-        const [cluster, me] = await Promise.all([get('/v1/cluster', options), get('/v1/me', options)]);
+        const [cluster, me] = await Promise.all([get('v1/cluster', options), get('v1/me', options)]);
         state.me = me;
         learn(cluster);
     } catch (refused) {

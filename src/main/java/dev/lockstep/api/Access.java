@@ -55,6 +55,12 @@ public final class Access {
         return access;
     }
 
+    /// The name of the session's cookie. With this prefix, browsers accept it only over TLS and only from this host.
+    /// They send it to all ports (RFC 6265, section 8.5), so each folder of a server has a name of its own.
+    String cookie() {
+        return "__Host-lockstep-" + HexFormat.of().toHexDigits(state.toString().hashCode());
+    }
+
     /// Creates a credential, or replaces the one with this name. Durable on return.
     ///
     /// @return the secret, which is not stored

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
@@ -21,7 +22,6 @@ import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -45,6 +45,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int HEADER_BYTES_MAX = 32 << 10;
 
     private static final int CONNECTIONS_MAX = 1024;
+    private static final int SOCKET_CONNECTIONS_MAX = 256;
     private static final long IDLE_MILLIS = 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
@@ -53,11 +54,13 @@ public final class ApiServer implements AutoCloseable {
     private final Address bound;
     private final ClusterOverview overview;
     private final EventStream events;
+    private final Routes routes;
 
-    private ApiServer(Server server, ClusterOverview overview, EventStream events, Address bound) {
+    private ApiServer(Server server, ClusterOverview overview, EventStream events, Routes routes, Address bound) {
         this.server = server;
         this.overview = overview;
         this.events = events;
+        this.routes = routes;
         this.bound = bound;
     }
 
@@ -82,10 +85,12 @@ public final class ApiServer implements AutoCloseable {
         // `curl --data-binary` calls any file a form, and looking for a parameter would use its bytes up.
         configuration.setFormEncodedMethods();
         configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
+        // The cache would take 100 KB for each connection that is used twice.
+        configuration.setHeaderCacheSize(0);
         // File names may be invalid as URIs. PathParameter decodes paths from the original request.
         configuration.setUriCompliance(UriCompliance.UNSAFE);
         ServerConnector connector =
-                listen(server, address, new ServerConnector(server, 1, 1, new HttpConnectionFactory(configuration)));
+                listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
         Callers callers = new Callers(node.folderAccess());
         connector.addEventListener(callers);
         ServerConnector secure =
@@ -97,10 +102,8 @@ public final class ApiServer implements AutoCloseable {
         Access access = Access.open(new DurableFiles(), node.state(), InstantSource.system());
         ServletContextHandler context = new ServletContextHandler();
         context.getServletHandler().setDecodeAmbiguousURIs(true);
-        context.addServlet(
-                new ServletHolder(
-                        new ApiServlet(node, overview, events, access, callers, () -> home(connector, secure, node))),
-                "/*");
+        Routes routes = new Routes(node, overview, events, access, () -> home(connector, secure, node));
+        context.addServlet(new ServletHolder(new ApiServlet(node, routes, new Entrance(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
         server.setErrorHandler(new PlainErrors());
         server.setHandler(context);
@@ -111,7 +114,7 @@ public final class ApiServer implements AutoCloseable {
             throw new IOException("cannot listen on HTTP address " + address + ": " + refused.getMessage(), refused);
         }
         listenLocally(server, node.state(), isFirst, callers, configuration);
-        return new ApiServer(server, overview, events, new Address(address.host(), connector.getLocalPort()));
+        return new ApiServer(server, overview, events, routes, new Address(address.host(), connector.getLocalPort()));
     }
 
     private static ServerConnector listen(Server server, Address address, ServerConnector connector) {
@@ -131,11 +134,11 @@ public final class ApiServer implements AutoCloseable {
                 return;
             }
             UnixDomainServerConnector connector =
-                    new UnixDomainServerConnector(server, 0, 1, new HttpConnectionFactory(configuration));
+                    new UnixDomainServerConnector(server, 0, 1, new CountingConnections(configuration));
             connector.setUnixDomainPath(socket);
             connector.setIdleTimeout(IDLE_MILLIS);
             connector.addEventListener(callers);
-            connector.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
+            connector.addBean(new NetworkConnectionLimit(SOCKET_CONNECTIONS_MAX, connector));
             connector.start();
             server.addConnector(connector);
             // Every user may connect: as on the loopback address, each request is checked against its user's
@@ -152,7 +155,7 @@ public final class ApiServer implements AutoCloseable {
         // Clients may connect by IP address, which the certificate does not have to contain.
         configuration.addCustomizer(new SecureRequestCustomizer(false));
         return new ServerConnector(
-                server, 1, 1, AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(configuration)));
+                server, 1, 1, AbstractConnectionFactory.getFactories(tls, new CountingConnections(configuration)));
     }
 
     /// The URL of this node for browsers.
@@ -180,12 +183,17 @@ public final class ApiServer implements AutoCloseable {
             boolean isTooLong =
                     status == HttpStatus.URI_TOO_LONG_414 || status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431;
             String reason = isTooLong
-                    ? "address and headers may have " + HEADER_BYTES_MAX + " bytes together"
+                    ? "address and headers may have " + HEADER_BYTES_MAX + " bytes together, and "
+                            + CountingConnections.FIELDS_MAX + " fields"
                     : HttpStatus.getMessage(status);
             String body = "{\"error\":\"" + reason + "\"}";
             Content.Sink.write(response, true, body, callback);
             return true;
         }
+    }
+
+    List<Route> routes() {
+        return routes.all();
     }
 
     public Address address() {

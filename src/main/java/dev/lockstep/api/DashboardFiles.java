@@ -2,7 +2,6 @@ package dev.lockstep.api;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,20 +39,25 @@ final class DashboardFiles {
         return page(uri) != null;
     }
 
+    void send(ApiCall call) throws IOException {
+        send(call.request().getRequestURI(), call);
+    }
+
     /// @param uri of an existing file, which may differ from the request's
-    void get(String uri, HttpServletRequest request, HttpServletResponse response) throws IOException {
+    void send(String uri, ApiCall call) throws IOException {
+        HttpServletResponse response = call.response();
         Page page = Objects.requireNonNull(page(uri));
         response.setHeader("Content-Security-Policy", POLICY);
         response.setHeader("Referrer-Policy", "no-referrer");
         response.setHeader("Cache-Control", "no-cache");
         response.setHeader("ETag", page.tag());
-        if (ETags.isKnown(request, page.tag())) {
+        if (ETags.isKnown(call.request(), page.tag())) {
             response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
             return;
         }
         response.setContentType(page.type());
         response.setContentLength(page.bytes().size());
-        if (!request.getMethod().equals("HEAD")) {
+        if (!call.isHead()) {
             response.getOutputStream().write(page.bytes().unsafeArray());
         }
     }

@@ -1,6 +1,8 @@
 package dev.lockstep.api;
 
-import jakarta.servlet.http.Cookie;
+import dev.lockstep.node.FolderAccess;
+import dev.lockstep.node.FolderAccess.Wish;
+import dev.lockstep.node.Node;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -11,67 +13,85 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a request is allowed. On the loopback address and the Unix socket, the kernel identifies the
-/// local user: administrators may do everything, others as much as [Guests] allows. Requests from other machines
-/// use TLS and need a role. A credential in the request determines the role on all addresses. Requests of foreign
-/// web pages are refused.
+/// Decides whether a request may use its [Route]. On the loopback address and the Unix socket, the kernel identifies
+/// the local user: administrators may do everything, and the others are guests. Requests from other machines use TLS
+/// and need a role. A credential in the request determines the role on all addresses. Requests of foreign web pages
+/// are refused.
 final class Entrance {
-    static final String SIGN_IN = "/login";
-
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]*]|[^:]*)(?::\\d{1,5})?");
-    /// With this prefix, browsers accept the cookie only over TLS and only from this origin.
-    private static final String COOKIE = "__Host-lockstep";
     private static final String BEARER = "Bearer ";
 
     /// Headers that proxies add to the requests that they forward.
     private static final List<String> PROXIES = List.of("Forwarded", "Via", "X-Forwarded-For");
 
+    private final Node node;
     private final Access access;
     private final Callers callers;
-    private final Guests guests;
+
+    sealed interface Decision {}
+
+    /// @param shown the fields of the answer that the sender may see; null for all
+    record Pass(
+            Person person, Clearance clearance, @Nullable Fields shown) implements Decision {}
 
     /// @param status HTTP status of the response
-    record Refusal(int status, String reason) {}
+    record Refusal(int status, String reason) implements Decision {}
 
-    Entrance(Access access, Callers callers, Guests guests) {
+    Entrance(Node node, Access access, Callers callers) {
+        this.node = node;
         this.access = access;
         this.callers = callers;
-        this.guests = guests;
     }
 
-    /// @return null if the request is allowed
-    @Nullable
-    Refusal refusal(HttpServletRequest request) throws IOException, InterruptedException {
+    Decision decide(HttpServletRequest request, Route route) throws IOException, InterruptedException {
         String host = request.getHeader("Host");
-        String origin = request.getHeader("Origin");
         if (!request.isSecure() && (host == null || !isLoopback(host))) {
-            return new Refusal(HttpServletResponse.SC_FORBIDDEN, "the Host header does not name this node");
+            return forbidden("the Host header does not name this node");
         }
-        boolean isForeign = origin != null && !origin.equals((request.isSecure() ? "https://" : "http://") + host);
-        if (isForeign || isOfForeignPage(request)) {
-            return new Refusal(HttpServletResponse.SC_FORBIDDEN, "requests of foreign web pages are refused");
+        if (isOfForeignPage(request)) {
+            return forbidden("requests of foreign web pages are refused");
         }
-        if (!isProtected(request.getRequestURI())) {
-            return null;
+        if (route.role() == Role.ANYBODY) {
+            return pass(new Person("", Role.ANYBODY));
         }
         return request.isSecure() || request.getHeader("Authorization") != null
-                ? withoutRole(request)
-                : ofLocalUser(request);
+                ? byRole(request, route)
+                : byLocalUser(request, route);
     }
 
-    /// Relies on the headers that browsers set. Links to the dashboard are allowed.
+    private static Refusal forbidden(String reason) {
+        return new Refusal(HttpServletResponse.SC_FORBIDDEN, reason);
+    }
+
+    private Pass pass(Person person) {
+        return new Pass(person, new Clearance(node, OptionalInt.empty()), null);
+    }
+
+    /// Accepts every port, because `ssh -L` may use another one than this node.
+    private static boolean isLoopback(String authority) {
+        Matcher parts = AUTHORITY.matcher(authority);
+        return parts.matches() && LOOPBACK.contains(parts.group(1).toLowerCase(Locale.ROOT));
+    }
+
+    /// Relies on the headers that browsers set. Behind a proxy only the browser can compare the origins. Links to
+    /// the dashboard are allowed.
     private static boolean isOfForeignPage(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
-        boolean isOwn = site == null || site.equals("same-origin") || site.equals("none");
+        if ("same-origin".equals(site)) {
+            return false;
+        }
+        String origin = request.getHeader("Origin");
+        String own = (request.isSecure() ? "https://" : "http://") + request.getHeader("Host");
         boolean isLink = "navigate".equals(request.getHeader("Sec-Fetch-Mode"))
-                && Set.of("/", SIGN_IN).contains(request.getRequestURI());
-        return !isOwn && !isLink;
+                && Set.of("/", AccessResources.SIGN_IN).contains(request.getRequestURI());
+        return (origin != null && !origin.equals(own)) || !(site == null || site.equals("none") || isLink);
     }
 
-    private @Nullable Refusal ofLocalUser(HttpServletRequest request) throws IOException, InterruptedException {
+    private Decision byLocalUser(HttpServletRequest request, Route route) throws IOException, InterruptedException {
         OptionalInt user = callers.user(request);
         if (user.isEmpty()) {
             return new Refusal(
@@ -83,52 +103,53 @@ final class Entrance {
                     HttpServletResponse.SC_UNAUTHORIZED,
                     "a proxy of root passes this on for somebody; let it send the secret of `lockstep access add`");
         }
-        Person person = guests.person(user.getAsInt());
-        person.sends(request);
-        String reason = person.may(Role.ADMIN) ? null : guests.refusal(user.getAsInt(), request);
-        return reason == null ? null : new Refusal(HttpServletResponse.SC_FORBIDDEN, reason);
+        String name = node.folderAccess().name(user.getAsInt());
+        return node.folderAccess().isAdministrator(user.getAsInt())
+                ? pass(new Person(name, Role.ADMIN))
+                : asGuest(request, route, new Person(name, null), new Clearance(node, user));
     }
 
-    /// Accepts every port, because `ssh -L` may use another one than this node.
-    private static boolean isLoopback(String authority) {
-        Matcher parts = AUTHORITY.matcher(authority);
-        return parts.matches() && LOOPBACK.contains(parts.group(1).toLowerCase(Locale.ROOT));
+    private static Decision asGuest(HttpServletRequest request, Route route, Person guest, Clearance clearance)
+            throws IOException, InterruptedException {
+        return switch (route.guests()) {
+            case Route.GuestRule.Refused() ->
+                forbidden("only administrators may do this: " + FolderAccess.ADMINISTRATORS);
+            case Route.GuestRule.Allowed(Fields shown) -> new Pass(guest, clearance, shown);
+            case Route.GuestRule.AsOnDisk _
+            when request.getParameter("at") != null ->
+                forbidden("only administrators may read an earlier moment (" + FolderAccess.ADMINISTRATORS
+                        + "); ask for a revision of the file");
+            case Route.GuestRule.AsOnDisk(Wish wish, Fields shown) ->
+                clearance
+                        .refusal(wish, PathParameter.of(request), ApiCall.revision(request))
+                        .<Decision>map(Entrance::forbidden)
+                        .orElseGet(() -> new Pass(guest, clearance, shown));
+        };
     }
 
-    /// The dashboard's own files contain no data, and are needed to explain how to sign in.
-    private static boolean isProtected(String uri) {
-        return uri.startsWith("/v1") || uri.equals("/metrics");
-    }
-
-    private @Nullable Refusal withoutRole(HttpServletRequest request) {
-        Optional<Person> person = person(request);
-        Role needed = Role.neededFor(request);
-        if (person.isEmpty()) {
+    private Decision byRole(HttpServletRequest request, Route route) {
+        Person person = person(request, access).orElse(null);
+        if (person == null) {
             return new Refusal(
                     HttpServletResponse.SC_UNAUTHORIZED,
                     "sign in by the link that `lockstep dashboard` prints, or send the secret of `lockstep access add`");
         }
-        person.get().sends(request);
-        return person.get().may(needed)
-                ? null
-                : new Refusal(
-                        HttpServletResponse.SC_FORBIDDEN,
-                        "this needs the role " + needed + ", and yours is "
-                                + person.get().role());
+        return person.may(route.role())
+                ? pass(person)
+                : forbidden("this needs the role " + route.role() + ", and yours is " + person.role());
     }
 
-    private Optional<Person> person(HttpServletRequest request) {
+    /// The owner of the request's credential or session.
+    static Optional<Person> person(HttpServletRequest request, Access access) {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             return access.ofSecret(authorization.substring(BEARER.length()).strip());
         }
-        Cookie[] cookies = request.getCookies();
-        for (Cookie cookie : cookies == null ? new Cookie[0] : cookies) {
-            if (cookie.getName().equals(COOKIE)) {
-                return access.ofSession(cookie.getValue());
-            }
-        }
-        return Optional.empty();
+        return Stream.ofNullable(request.getCookies())
+                .flatMap(Stream::of)
+                .filter(cookie -> cookie.getName().equals(access.cookie()))
+                .findFirst()
+                .flatMap(cookie -> access.ofSession(cookie.getValue()));
     }
 
     /// Answers 401 with the scheme for programs (RFC 6750, section 3), which does not make browsers ask for a
@@ -138,24 +159,5 @@ final class Entrance {
         boolean isRefused = request.getHeader("Authorization") != null;
         response.setHeader(
                 "WWW-Authenticate", BEARER + "realm=\"lockstep\"" + (isRefused ? ", error=\"invalid_token\"" : ""));
-    }
-
-    /// Signs in a browser by its link and redirects it to the dashboard.
-    ///
-    /// @return false if the link has been used or has expired and the browser is not signed in; no response was
-    ///     sent
-    boolean signIn(HttpServletRequest request, HttpServletResponse response) {
-        String link = request.getParameter("link");
-        Optional<String> session = link == null || !request.isSecure() ? Optional.empty() : access.signIn(link);
-        session.ifPresent(secret -> response.addHeader(
-                "Set-Cookie",
-                COOKIE + "=" + secret + "; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age="
-                        + Access.SESSION_LIFE.toSeconds()));
-        if (session.isEmpty() && person(request).isEmpty()) {
-            return false;
-        }
-        response.setStatus(HttpServletResponse.SC_SEE_OTHER);
-        response.setHeader("Location", "/");
-        return true;
     }
 }

@@ -1,13 +1,14 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.OpenRevision;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.history.FileRevision;
+import dev.lockstep.history.FileRevision.Extent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.jetty.http.ByteRange;
 import org.jspecify.annotations.Nullable;
 
@@ -34,28 +35,42 @@ final class FileAnswer {
 
     private FileAnswer() {}
 
-    static boolean skipsBeginning(HttpServletRequest request) {
-        String range = request.getHeader("Range");
-        return range != null && !range.startsWith("bytes=0-");
+    /// Evaluates the conditions of the request first, because they need none of the bytes.
+    static void send(FileRevision file, ApiCall call) throws IOException {
+        String tag = ETags.of(file.revision());
+        call.response().setHeader("ETag", tag);
+        call.response().setHeader("Lockstep-Kind", file.isSymlink() ? "symlink" : "file");
+        if (!ETags.isWanted(call.request(), Optional.of(tag))) {
+            call.error(HttpServletResponse.SC_PRECONDITION_FAILED, "this is revision " + file.revision());
+        } else if (ETags.isKnown(call.request(), tag)) {
+            call.response().setStatus(HttpServletResponse.SC_NOT_MODIFIED);
+        } else {
+            send(file, ranges(file, call.request()), call);
+        }
     }
 
-    static void send(OpenRevision open, RelativePath path, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        long size = open.sizeBytes();
-        List<ByteRange> ranges = ranges(open, request);
+    private static void send(FileRevision file, @Nullable List<ByteRange> ranges, ApiCall call) throws IOException {
+        HttpServletResponse response = call.response();
+        long size = file.sizeBytes();
         if (ranges != null && ranges.isEmpty()) {
             response.setHeader("Content-Range", ByteRange.toNonSatisfiableHeaderValue(size));
             response.setStatus(HttpServletResponse.SC_REQUESTED_RANGE_NOT_SATISFIABLE);
             return;
         }
         ByteRange range = ranges == null ? new ByteRange(0, size - 1) : ranges.getFirst();
+        call.load().reserve(call.isHead() ? 0 : Math.min(range.getLength(), Load.DOWNLOAD_BYTES));
+        Optional<String> gone = file.open(call.isHead() ? Extent.NONE : ranges == null ? Extent.WHOLE : Extent.PART);
+        if (gone.isPresent()) {
+            call.error(HttpServletResponse.SC_GONE, gone.get());
+            return;
+        }
         if (ranges != null) {
             response.setHeader("Content-Range", range.toHeaderValue(size));
             response.setStatus(HttpServletResponse.SC_PARTIAL_CONTENT);
         }
-        String name = path.name().toString().toLowerCase(Locale.ROOT);
+        String name = call.path().name().toString().toLowerCase(Locale.ROOT);
         String type =
-                request.getParameter("show") == null ? null : DISPLAYED.get(name.substring(name.lastIndexOf('.') + 1));
+                call.parameter("show").isEmpty() ? null : DISPLAYED.get(name.substring(name.lastIndexOf('.') + 1));
         response.setContentType(type == null ? "application/octet-stream" : type);
         response.setHeader("Content-Disposition", type == null ? "attachment" : "inline");
         if (type != null) {
@@ -64,18 +79,18 @@ final class FileAnswer {
         }
         response.setHeader("Accept-Ranges", "bytes");
         response.setContentLengthLong(range.getLength());
-        if (!request.getMethod().equals("HEAD")) {
-            open.writeTo(response.getOutputStream(), range.first(), range.last() + 1);
+        if (!call.isHead()) {
+            file.writeTo(response.getOutputStream(), range.first(), range.last() + 1);
         }
     }
 
     /// @return null to send everything, also if several ranges were requested
-    private static @Nullable List<ByteRange> ranges(OpenRevision open, HttpServletRequest request) {
+    private static @Nullable List<ByteRange> ranges(FileRevision file, HttpServletRequest request) {
         String range = request.getHeader("Range");
         String ifSame = request.getHeader("If-Range");
         boolean isOne = range != null && range.matches("bytes=(\\d{1,18}-\\d{0,18}|-\\d{1,18})");
-        return isOne && open.sizeBytes() > 0 && (ifSame == null || ifSame.equals(ETags.of(open.revision())))
-                ? ByteRange.parse(List.of(range), open.sizeBytes())
+        return isOne && file.sizeBytes() > 0 && (ifSame == null || ifSame.equals(ETags.of(file.revision())))
+                ? ByteRange.parse(List.of(range), file.sizeBytes())
                 : null;
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.api;
 
+import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
 import dev.lockstep.model.Name;
@@ -12,7 +13,9 @@ import java.util.List;
 /// A path in the folder as part of a URI: names separated by `/`, with percent-encoded bytes. Parsed from the
 /// original request line, before the HTTP server decodes or normalises it.
 final class PathParameter {
-    private static final int NAMES_MAX = 2048;
+    private static final int NAMES_MAX = CommandCodec.DEPTH_MAX;
+    /// As much as fits into an address.
+    private static final int CHARS_MAX = 32 << 10;
 
     private PathParameter() {}
 
@@ -30,10 +33,11 @@ final class PathParameter {
         if (raw.isEmpty()) {
             return RelativePath.ROOT;
         }
+        requireWithinLimits(raw);
         List<Name> names = new ArrayList<>();
         for (String part : raw.split("/", -1)) {
             Bytes bytes = bytes(part);
-            if (!Name.isValid(bytes) || names.size() == NAMES_MAX) {
+            if (!Name.isValid(bytes)) {
                 throw malformed();
             }
             names.add(new Name(bytes));
@@ -44,11 +48,20 @@ final class PathParameter {
     /// @param text a path in the form that responses use
     /// @throws IllegalArgumentException if this is not a path below the folder
     static RelativePath shown(String text) {
+        requireWithinLimits(text);
         RelativePath path = RelativePath.of(Escaped.parse(text));
-        if (path.isRoot()) {
+        if (path.isRoot() || path.depth() > NAMES_MAX) {
             throw malformed();
         }
         return path;
+    }
+
+    private static void requireWithinLimits(String text) {
+        if (text.length() > CHARS_MAX
+                || text.chars().filter(each -> each == '/').count() >= NAMES_MAX) {
+            throw new IllegalArgumentException(
+                    "a path has at most " + NAMES_MAX + " names and " + CHARS_MAX + " letters: choose a shorter one");
+        }
     }
 
     private static Bytes bytes(String part) {

@@ -3,70 +3,70 @@ package dev.lockstep.api;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.history.PathEdits;
 import dev.lockstep.history.Writing;
-import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
 import dev.lockstep.node.Node;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /// Answers requests that rename or copy files and directories, or create and delete directories.
 final class PathResources {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /// After this time the client is asked to send the same request again.
     private static final Duration DELETES_FOR = Duration.ofSeconds(5);
-    private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
 
     private final Node node;
 
-    private final Answers answers;
-
-    PathResources(Node node, Answers answers) {
+    PathResources(Node node) {
         this.node = node;
-
-        this.answers = answers;
     }
 
-    private PathEdits edits(HttpServletRequest request) {
-        return node.requests().edits().by(Person.of(request).name()).paths();
+    private PathEdits edits(ApiCall call) {
+        return node.requests().edits().by(call.person().name()).paths();
     }
 
-    void copy(JsonNode body, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(body.path("to").asString(""));
-        WriteResources.tell(edits(request).copy(PathParameter.of(request), to, TIMEOUT), response, answers);
+    void copy(ApiCall call) throws IOException, InterruptedException {
+        RelativePath to = PathParameter.shown(call.body().path("to").asString(""));
+        WriteResources.tell(edits(call).copy(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 
-    void move(JsonNode body, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(body.path("to").asString(""));
-        WriteResources.tell(edits(request).move(PathParameter.of(request), to, TIMEOUT), response, answers);
+    void move(ApiCall call) throws IOException, InterruptedException {
+        RelativePath to = PathParameter.shown(call.body().path("to").asString(""));
+        WriteResources.tell(edits(call).move(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 
-    void create(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
+    void create(ApiCall call) throws IOException, InterruptedException {
         WriteResources.tell(
-                edits(request).createDirectory(PathParameter.of(request), NEW_DIRECTORY, TIMEOUT), response, answers);
+                edits(call)
+                        .createDirectory(
+                                call.path(), call.clearance().ofNew(call.path()).directory(), TIMEOUT),
+                call);
     }
 
-    void delete(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
-        RelativePath directory = PathParameter.of(request);
+    void delete(ApiCall call) throws IOException, InterruptedException {
+        RelativePath directory = call.path();
         if (directory.isRoot()) {
             throw new IllegalArgumentException("the folder itself cannot be deleted; name a directory in it");
         }
-        String given = request.getParameter("until");
+        Optional<Revision> current = node.folderAccess().entry(directory).map(Entry::revision);
+        if (!ETags.condition(call.request()).test(current)) {
+            WriteResources.tell(new Writing.Stale(directory, current), call);
+            return;
+        }
+        String given = call.request().getParameter("until");
         long until = given == null
                 ? node.read(Catalog.View::appliedIndex)
                 : MomentParameter.logIndex(node.requests().changes(), "until", given)
                         .orElse(0);
-        Optional<Writing> result = edits(request).deleteDirectory(directory, until, DELETES_FOR);
+        Optional<Writing> result = edits(call).deleteDirectory(directory, until, DELETES_FOR);
         if (result.isPresent()) {
-            WriteResources.tell(result.get(), response, answers);
+            WriteResources.tell(result.get(), call);
             return;
         }
-        answers.json(response, HttpServletResponse.SC_ACCEPTED, Map.of("until", until));
+        call.json(HttpServletResponse.SC_ACCEPTED, Map.of("until", until));
     }
 }

@@ -1,7 +1,5 @@
 package dev.lockstep.api;
 
-import jakarta.servlet.http.HttpServletRequest;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Who sends a request.
@@ -11,17 +9,6 @@ import org.jspecify.annotations.Nullable;
 record Person(String name, @Nullable Role role) {
     /// The name of a browser whose link had none.
     static final String BROWSER = "browser";
-
-    private static final String ATTRIBUTE = "dev.lockstep.person";
-
-    void sends(HttpServletRequest request) {
-        request.setAttribute(ATTRIBUTE, this);
-    }
-
-    /// @param request that [Entrance] has admitted to the API
-    static Person of(HttpServletRequest request) {
-        return (Person) Objects.requireNonNull(request.getAttribute(ATTRIBUTE));
-    }
 
     boolean may(Role needed) {
         return role != null && role.includes(needed);

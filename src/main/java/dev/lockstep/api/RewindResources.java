@@ -7,9 +7,9 @@ import dev.lockstep.history.Rewinder;
 import dev.lockstep.history.Rewinding;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.node.Requests;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.overview.ClusterView;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Answers requests to return a directory or the whole folder to an earlier moment.
 final class RewindResources {
@@ -31,29 +30,21 @@ final class RewindResources {
     private final Rewinder rewinder;
     private final Changes changes;
     private final ClusterOverview overview;
-    private final ChangeResources lines;
-    private final Answers answers;
-    private final JsonMapper json = JsonMapper.shared();
 
-    RewindResources(
-            Rewinder rewinder, Changes changes, ClusterOverview overview, ChangeResources lines, Answers answers) {
-        this.rewinder = rewinder;
-        this.changes = changes;
+    RewindResources(Requests requests, ClusterOverview overview) {
+        this.rewinder = requests.rewinder();
+        this.changes = requests.changes();
         this.overview = overview;
-        this.lines = lines;
-        this.answers = answers;
     }
 
     /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
-    void rewind(JsonNode body, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        RelativePath path = PathParameter.of(request);
-        String to = body.path("to").asString("");
+    void rewind(ApiCall call) throws IOException, InterruptedException {
+        RelativePath path = call.path();
+        String to = call.body().path("to").asString("");
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
         if (moment.isEmpty()) {
-            answers.error(
-                    response,
+            call.error(
                     isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,
                     isDeletion
                             ? "no directory is known to have been deleted at " + path
@@ -61,41 +52,39 @@ final class RewindResources {
                                     + changes.known().first() + " on");
             return;
         }
-        String node = body.path("node").asString("");
-        JsonNode now = body.path("now");
+        String node = call.body().path("node").asString("");
+        JsonNode now = call.body().path("now");
         Rewinder.Wish wish = new Rewinder.Wish(
                 path,
                 moment.getAsLong(),
                 now.isNumber() ? OptionalLong.of(now.asLong()) : OptionalLong.empty(),
                 node.isEmpty() ? null : NodeId.typed(node),
-                body.path("keepNew").asBoolean(false),
+                call.body().path("keepNew").asBoolean(false),
                 isDeletion);
-        boolean isPlan = body.path("plan").asBoolean(true);
+        boolean isPlan = call.body().path("plan").asBoolean(true);
         if (!isPlan && wish.now().isPresent()) {
             // Somebody has agreed to the plan.
-            make(wish, request, response);
+            make(wish, call);
             return;
         }
         Rewinding planned = rewinder.plan(wish);
         if (!(planned instanceof Rewinding.Planned(RewindPlan plan))) {
-            refuse(planned, response);
+            refuse(planned, call);
             return;
         }
         String full = full(plan.growth());
         if (full != null) {
-            answers.error(response, INSUFFICIENT_STORAGE, full);
+            call.error(INSUFFICIENT_STORAGE, full);
         } else if (isPlan) {
-            answers.json(response, HttpServletResponse.SC_OK, shown(request, plan));
+            call.json(shown(call, plan));
         } else {
-            make(wish, request, response);
+            make(wish, call);
         }
     }
 
-    private void make(Rewinder.Wish wish, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        response.setContentType("application/x-ndjson");
-        Rewinding result =
-                rewinder.make(wish, Person.of(request).name(), (done, of) -> send(response, progress(done, of)));
+    private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
+        call.response().setContentType("application/x-ndjson");
+        Rewinding result = rewinder.make(wish, call.person().name(), (done, of) -> send(call, progress(done, of)));
         Map<String, Object> last = new LinkedHashMap<>();
         switch (result) {
             case Rewinding.Made(int done, int leftCount, List<Rewinding.Left> left, long undo) -> {
@@ -116,11 +105,11 @@ final class RewindResources {
                     Rewinding.Gone _,
                     Rewinding.Refused _,
                     Rewinding.NoQuorum _ -> {
-                refuse(result, response);
+                refuse(result, call);
                 return;
             }
         }
-        send(response, last);
+        send(call, last);
     }
 
     private static Map<String, Object> progress(int done, int of) {
@@ -130,19 +119,18 @@ final class RewindResources {
         return progress;
     }
 
-    private void send(HttpServletResponse response, Map<String, Object> line) throws IOException {
-        response.getOutputStream().write(json.writeValueAsBytes(line));
-        response.getOutputStream().write('\n');
-        response.flushBuffer();
+    private static void send(ApiCall call, Map<String, Object> line) throws IOException {
+        call.line(line);
+        call.response().flushBuffer();
     }
 
-    private void refuse(Rewinding why, HttpServletResponse response) throws IOException {
+    private static void refuse(Rewinding why, ApiCall call) throws IOException {
         switch (why) {
-            case Rewinding.Missing(String reason) -> answers.error(response, HttpServletResponse.SC_NOT_FOUND, reason);
-            case Rewinding.Gone(String reason) -> answers.error(response, HttpServletResponse.SC_GONE, reason);
-            case Rewinding.Refused(String reason) -> answers.error(response, HttpServletResponse.SC_CONFLICT, reason);
+            case Rewinding.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case Rewinding.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case Rewinding.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
             case Rewinding.NoQuorum() ->
-                answers.error(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was done");
+                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was done");
             case Rewinding.Planned _, Rewinding.Made _, Rewinding.Interrupted _ ->
                 throw new IllegalStateException("not a refusal");
         }
@@ -162,12 +150,12 @@ final class RewindResources {
         return null;
     }
 
-    private Map<String, @Nullable Object> shown(HttpServletRequest request, RewindPlan plan) {
+    private static Map<String, @Nullable Object> shown(ApiCall call, RewindPlan plan) {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         shown.put("at", plan.at());
         shown.put("now", plan.now());
         Optional<ChangeResources.Line> last = plan.last()
-                .flatMap(line -> lines.shown(request, List.of(new Changes.AgreedChange(line, false))).stream()
+                .flatMap(line -> ChangeResources.shown(call, List.of(new Changes.AgreedChange(line, false))).stream()
                         .map(ChangeResources.Line::ofJournal)
                         .findFirst());
         shown.put("last", last.orElse(null));

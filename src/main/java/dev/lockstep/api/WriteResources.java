@@ -1,7 +1,9 @@
 package dev.lockstep.api;
 
+import dev.lockstep.history.Conflict;
 import dev.lockstep.history.Conflicts;
 import dev.lockstep.history.Edits;
+import dev.lockstep.history.FileWriter;
 import dev.lockstep.history.Uploads;
 import dev.lockstep.history.Writing;
 import dev.lockstep.model.RelativePath;
@@ -12,113 +14,137 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/// Answers requests that change files: uploads, deletions, restores and settled conflicts.
+/// Answers requests that change files: uploads, deletions, restores and conflicts.
 final class WriteResources {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
+    private static final Pattern REST = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
+    private static final int CONFLICTS_USUAL = 1_000;
+    private static final int CONFLICTS_MAX = 20_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Edits edits;
     private final Uploads uploads;
-    private final Guests guests;
-    private final Answers answers;
 
-    WriteResources(Requests requests, Guests guests, Answers answers) {
+    WriteResources(Requests requests) {
         this.edits = requests.edits();
         this.uploads = requests.uploads();
-        this.guests = guests;
-        this.answers = answers;
     }
 
-    private Edits edits(HttpServletRequest request) {
-        return edits.by(Person.of(request).name());
+    private Edits edits(ApiCall call) {
+        return edits.by(call.person().name());
     }
 
-    void put(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
-        if (request.getHeader("Content-Range") != null) {
-            answers.error(response, HttpServletResponse.SC_BAD_REQUEST, "a file is written as a whole");
-            return;
-        }
-        // Parameters would be read from a body with the content type of a form.
+    void put(ApiCall call) throws IOException, InterruptedException {
+        HttpServletRequest request = call.request();
         String upload = request.getHeader("Lockstep-Upload");
-        String offset = request.getHeader("Lockstep-Offset");
+        long length = request.getContentLengthLong();
+        // A short body needs its own bytes and a copy.
+        call.load()
+                .reserve(
+                        length < 0
+                                ? Load.UPLOAD_BYTES
+                                : Math.min(Load.UPLOAD_BYTES, 4 * Math.min(length, Load.UPLOAD_BYTES)));
         Uploads.Body body = uploads.body(
-                request.getInputStream(),
-                upload == null ? "" : upload(upload, request),
-                ChangeResources.number("Lockstep-Offset", offset, 0, 0, Long.MAX_VALUE),
-                request.getContentLengthLong());
+                request.getInputStream(), upload == null ? "" : upload(upload, call), offset(request), length);
+        RelativePath path = call.path();
         tell(
-                edits(request)
+                edits(call)
                         .files()
-                        .put(
-                                PathParameter.of(request),
-                                body,
-                                guests.condition(request),
-                                guests.ofNewFile(request),
-                                TIMEOUT),
-                response,
-                answers);
+                        .put(path, body, condition(call), call.clearance().ofNew(path), TIMEOUT),
+                call);
+    }
+
+    /// `curl -C` says by `Content-Range` where the rest of an upload begins.
+    private static long offset(HttpServletRequest request) {
+        String given = request.getHeader("Lockstep-Offset");
+        long offset = ApiCall.number("Lockstep-Offset", given, 0, 0, Long.MAX_VALUE);
+        String range = request.getHeader("Content-Range");
+        if (range == null) {
+            return offset;
+        }
+        Matcher rest = REST.matcher(range);
+        if (request.getHeader("Lockstep-Upload") == null
+                || !rest.matches()
+                || Long.parseLong(rest.group(2)) + 1 != Long.parseLong(rest.group(3))) {
+            throw new IllegalArgumentException(
+                    "a file is written as a whole; Content-Range can only name the rest of a Lockstep-Upload");
+        }
+        if (given != null && offset != Long.parseLong(rest.group(1))) {
+            throw new IllegalArgumentException(
+                    "Content-Range and Lockstep-Offset name different offsets: send one of them");
+        }
+        return Long.parseLong(rest.group(1));
+    }
+
+    private static FileWriter.Condition condition(ApiCall call) {
+        return call.clearance().condition(ETags.condition(call.request()));
     }
 
     /// Nobody continues or cancels the upload of somebody else.
-    private static String upload(String name, HttpServletRequest request) {
+    private static String upload(String name, ApiCall call) {
         if (!UPLOAD.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "an upload is named by 16 to 64 letters, digits and hyphens, such as a UUID");
         }
-        return name + " " + Person.of(request).name();
+        return name + " " + call.person().name();
     }
 
-    Object uploaded(HttpServletRequest request) {
-        return Map.of(
-                "received",
-                uploads.receivedBytes(upload(PathParameter.of(request).toString(), request)));
+    void uploaded(ApiCall call) throws IOException {
+        call.json(Map.of("received", uploads.receivedBytes(upload(call.path().toString(), call))));
     }
 
-    void cancel(HttpServletRequest request, HttpServletResponse response) {
-        uploads.cancel(upload(PathParameter.of(request).toString(), request));
-        response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+    void cancel(ApiCall call) {
+        uploads.cancel(upload(call.path().toString(), call));
+        call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
     }
 
-    void delete(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
+    void delete(ApiCall call) throws IOException, InterruptedException {
+        tell(edits(call).files().delete(call.path(), condition(call), TIMEOUT), call);
+    }
+
+    void restore(ApiCall call) throws IOException, InterruptedException {
         tell(
-                edits(request).files().delete(PathParameter.of(request), guests.condition(request), TIMEOUT),
-                response,
-                answers);
-    }
-
-    void restore(JsonNode body, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        tell(
-                edits(request)
+                edits(call)
                         .restorer()
                         .restore(
-                                PathParameter.of(request),
-                                HistoryResources.revision(request),
-                                guests.condition(request),
-                                OrderResources.timeout(body)),
-                response,
-                answers);
+                                call.path(),
+                                ApiCall.revision(call.request()),
+                                condition(call),
+                                call.clearance().ofRestored(call.path()),
+                                call.timeout()),
+                call);
     }
 
-    void settle(JsonNode body, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
-        JsonNode fileRevision = body.path("fileRevision");
+    void conflicts(ApiCall call) throws IOException, InterruptedException {
+        int limit = (int) call.number("limit", CONFLICTS_USUAL, 1, CONFLICTS_MAX);
+        call.load().awaitTurn();
+        Clearance sender = call.clearance();
+        List<Conflict> shown = edits.conflicts().list(limit).stream()
+                .filter(one -> !sender.isGuest() || sender.maySee(PathParameter.shown(one.copy()), true))
+                .toList();
+        call.json(Map.of("conflicts", shown));
+    }
+
+    void settle(ApiCall call) throws IOException, InterruptedException {
+        JsonNode fileRevision = call.body().path("fileRevision");
         Conflicts.Settlement settlement = new Conflicts.Settlement(
-                PathParameter.shown(body.path("copy").asString("")),
-                Revision.parse(body.path("copyRevision").asString("")),
+                PathParameter.shown(call.body().path("copy").asString("")),
+                Revision.parse(call.body().path("copyRevision").asString("")),
                 fileRevision.isString() ? Optional.of(Revision.parse(fileRevision.asString())) : Optional.empty(),
-                keep(body.path("keep").asString("")));
-        Writing result = edits(request).conflicts().settle(settlement, TIMEOUT);
+                keep(call.body().path("keep").asString("")));
+        Writing result = edits(call).conflicts().settle(settlement, TIMEOUT);
         if (result instanceof Writing.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
-            answers.json(response, HttpServletResponse.SC_OK, Map.of("path", kept.toString()));
+            call.json(Map.of("path", kept.toString()));
         } else {
-            tell(result, response, answers);
+            tell(result, call);
         }
     }
 
@@ -133,40 +159,34 @@ final class WriteResources {
 
     private record Restoration(String path, String revision, String restored) {}
 
-    static void tell(Writing result, HttpServletResponse response, Answers answers) throws IOException {
+    static void tell(Writing result, ApiCall call) throws IOException {
         switch (result) {
             case Writing.Done(RelativePath path, Optional<Revision> revision, boolean isNew) -> {
                 if (revision.isEmpty()) {
-                    response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+                    call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
                     return;
                 }
-                response.setHeader("ETag", ETags.of(revision.get()));
+                call.response().setHeader("ETag", ETags.of(revision.get()));
                 Map<String, String> shown = new LinkedHashMap<>();
                 shown.put("path", path.toString());
                 shown.put("revision", revision.get().toString());
-                answers.json(response, isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK, shown);
+                call.json(isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK, shown);
             }
             case Writing.Restored(RelativePath path, Revision revision, Revision from) -> {
-                response.setHeader("ETag", ETags.of(revision));
-                answers.json(
-                        response,
-                        HttpServletResponse.SC_OK,
-                        new Restoration(path.toString(), revision.toString(), from.toString()));
+                call.response().setHeader("ETag", ETags.of(revision));
+                call.json(new Restoration(path.toString(), revision.toString(), from.toString()));
             }
-            case Writing.Gone(String reason) -> answers.error(response, HttpServletResponse.SC_GONE, reason);
+            case Writing.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case Writing.Stale(RelativePath path, Optional<Revision> current) ->
-                answers.error(
-                        response,
+                call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
                         current.map(revision -> path + " has revision " + revision + " now")
                                 .orElse("nothing is at " + path + " now"));
-            case Writing.Missing(String reason) -> answers.error(response, HttpServletResponse.SC_NOT_FOUND, reason);
-            case Writing.Refused(String reason) -> answers.error(response, HttpServletResponse.SC_CONFLICT, reason);
-            case Writing.NoRoom() ->
-                answers.error(response, INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
+            case Writing.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case Writing.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case Writing.NoRoom() -> call.error(INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
             case Writing.NotInTime(boolean mayHappen) ->
-                answers.error(
-                        response,
+                call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
                         mayHappen ? "not decided in time; it may still take effect" : "no quorum; nothing was done");
         }

@@ -137,6 +137,20 @@ public final class Catalog implements AutoCloseable {
         /// it.
         boolean isReleased(EntryId id);
 
+        /// The entries from the root down to the path, as far as they exist.
+        default List<Entry> along(RelativePath path) {
+            List<Entry> entries = new ArrayList<>();
+            for (Name name : path.names()) {
+                Entry next = child(
+                        entries.isEmpty() ? EntryId.ROOT : entries.getLast().id(), name);
+                if (next == null) {
+                    break;
+                }
+                entries.add(next);
+            }
+            return entries;
+        }
+
         /// The history of the file or symlink at the path, and of those that were deleted there, newest first.
         ///
         /// @param limit the number of records; omits those of the entries that were deleted first

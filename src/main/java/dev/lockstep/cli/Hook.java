@@ -9,8 +9,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseResult;
@@ -28,6 +32,7 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Set<String> KEYS = Set.of("paths", "run", "at-start", "timeout");
+    private static final Set<String> YES = Set.of("true", "yes", "on", "1");
 
     Hook {
         paths = List.copyOf(paths);
@@ -35,8 +40,10 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
 
     /// Reads a file that only root and this user can change.
     ///
+    /// @param mounted directories whose paths are a mistake in a pattern, with the pattern that is meant
+    /// @param warn    receives a line for each value that is wrong, and does not keep the hook from running
     /// @throws InvalidConfiguration with the mistake and a correct example in one line
-    static List<Hook> read(Path file) throws InvalidConfiguration {
+    static List<Hook> read(Path file, Map<Path, String> mounted, Consumer<String> warn) throws InvalidConfiguration {
         try {
             requireOwn(file);
             TomlParseResult parsed = Toml.parse(file);
@@ -50,7 +57,8 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
                     throw new InvalidConfiguration(
                             file + ": " + name + " belongs below the name of a hook, such as" + " [reload-nginx]");
                 }
-                hooks.add(hook(file, name, table));
+                String where = file + ", [" + name + "]: ";
+                hooks.add(hook(where, name, table, mounted, line -> warn.accept(where + line)));
             }
             return hooks;
         } catch (IOException unreadable) {
@@ -70,8 +78,9 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
         }
     }
 
-    private static Hook hook(Path file, String name, TomlTable table) throws InvalidConfiguration {
-        String where = file + ", [" + name + "]: ";
+    private static Hook hook(
+            String where, String name, TomlTable table, Map<Path, String> mounted, Consumer<String> warn)
+            throws InvalidConfiguration {
         if (!NAME.matcher(name).matches()) {
             throw new InvalidConfiguration(where + "a name has letters, digits, - and _");
         }
@@ -90,17 +99,43 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
         } else if (table.contains("paths")) {
             throw new InvalidConfiguration(where + "write a list: paths = [\"nginx/\"]");
         }
+        paths.forEach(pattern -> checkPattern(pattern, mounted, warn));
         try {
             return new Hook(
-                    name,
-                    paths,
-                    run,
-                    Boolean.TRUE.equals(table.get("at-start")),
-                    table.contains("timeout")
-                            ? Duration.ofSeconds(Amount.seconds(String.valueOf(table.get("timeout")), 1))
-                            : USUAL_TIMEOUT);
+                    name, paths, run, isAtStart(table.get("at-start"), warn), timeout(table.get("timeout"), warn));
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(where + malformed.getMessage());
         }
+    }
+
+    private static void checkPattern(String pattern, Map<Path, String> mounted, Consumer<String> warn) {
+        mounted.forEach((directory, meant) -> {
+            if ((pattern + "/").startsWith(directory + "/")) {
+                String right = meant + pattern.substring(directory.toString().length());
+                warn.accept("paths begin at the top of the folder, so " + pattern + " matches nothing; "
+                        + (right.length() < 2 ? "leave paths out" : "write \"" + right + "\""));
+            }
+        });
+        if (pattern.startsWith("./")) {
+            warn.accept("the path " + pattern + " matches nothing; write \"" + pattern.substring(1) + "\"");
+        }
+    }
+
+    private static boolean isAtStart(@Nullable Object value, Consumer<String> warn) {
+        if (value == null || value instanceof Boolean) {
+            return Boolean.TRUE.equals(value);
+        }
+        boolean isMeant = YES.contains(value.toString().toLowerCase(Locale.ROOT));
+        warn.accept("at-start is true or false, without quotes; " + value + " is taken as " + isMeant);
+        return isMeant;
+    }
+
+    private static Duration timeout(@Nullable Object value, Consumer<String> warn) {
+        Duration given = value == null ? USUAL_TIMEOUT : Duration.ofSeconds(Amount.seconds(value.toString(), 1));
+        if (given.isZero()) {
+            warn.accept("timeout = " + value + " would end every command at once, and is taken as "
+                    + USUAL_TIMEOUT.toMinutes() + " minutes; write it like \"12h\"");
+        }
+        return given.isZero() ? USUAL_TIMEOUT : given;
     }
 }

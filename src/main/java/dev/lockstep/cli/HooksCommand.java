@@ -10,8 +10,10 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -58,7 +60,7 @@ final class HooksCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         try {
-            List<Hook> hooks = Hook.read(file);
+            List<Hook> hooks = Hook.read(file, mounted(), line -> System.err.println("lockstep: warning: " + line));
             return action == null ? show(hooks) : run(hooks);
         } catch (InvalidConfiguration wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
@@ -67,6 +69,18 @@ final class HooksCommand implements Callable<Integer> {
             System.err.println("lockstep: " + failed.getMessage());
             return ExitCode.FAILED;
         }
+    }
+
+    /// The folders and places of this server, each with its path in the folder.
+    private Map<Path, String> mounted() {
+        Map<Path, String> mounted = new LinkedHashMap<>();
+        Folders.all(api.configuration()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
+        for (Places.Mount place : Places.ofMachine().all()) {
+            mounted.put(place.directory(), "/" + place.point().getFileName());
+        }
+        // Such a place has the same path in the folder.
+        mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
+        return mounted;
     }
 
     private int show(List<Hook> hooks) throws IOException {

@@ -99,11 +99,14 @@ public final class Lockstep {
     }
 
     public static void main(String[] arguments) {
+        EscapingStream.install();
         if (arguments.length == 0) {
             System.out.print(HelpTexts.first());
             System.exit(ExitCode.WRONG_USAGE);
         }
         CommandLine line = commands(arguments);
+        // A file's name may begin with @.
+        line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((wrong, given) -> wrongUsage(wrong));
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
             System.err.println("lockstep: this should not have happened; please report it: " + failure);

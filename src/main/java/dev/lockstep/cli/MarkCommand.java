@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
         description = "Name the present moment, for all commands that take one; without NAME, list the names. They are"
                 + " in the file .lockstepmarks.")
 final class MarkCommand implements Callable<Integer> {
-    private static final Pattern NAME = Pattern.compile("[^\\s/#-][^\\s]{0,99}");
+    private static final Pattern NAME = Pattern.compile("(?![/#-])[^\\s\\p{Cc}]{1,100}");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Mixin

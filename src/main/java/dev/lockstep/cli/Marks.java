@@ -42,7 +42,8 @@ final class Marks {
             required(text);
         }
         marks.revision = revision;
-        text.body().lines().forEach(marks.lines::add);
+        // An editor may have put a byte order mark in front.
+        text.body().replaceFirst("^\ufeff", "").lines().forEach(marks.lines::add);
         return marks;
     }
 

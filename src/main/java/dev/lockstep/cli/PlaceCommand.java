@@ -1,7 +1,10 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cluster.FolderMarker;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Escaped;
 import dev.lockstep.model.Precedence;
+import dev.lockstep.node.DiskRights;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
@@ -49,6 +52,9 @@ final class PlaceCommand implements Callable<Integer> {
     @Option(names = "--ours", description = "This directory's files win: those that differ become the newest version.")
     private boolean isOurs;
 
+    @Option(names = "--open", description = "Go on although more users can read some of the files afterwards.")
+    private boolean isOpen;
+
     @Option(
             names = "--remove",
             description = "End this on this server. The directory and the folder both keep the files.")
@@ -78,10 +84,12 @@ final class PlaceCommand implements Callable<Integer> {
             JsonNode status = ApiClient.parse(node.get("/v1/status"));
             Path folder = Path.of(status.path("folder").asString()).toRealPath();
             Path real = Folders.real(given);
-            if (isRemoved) {
-                remove(real, folder, node);
-            } else {
-                add(mount(real, folder), folder, node);
+            try (DiskRights rights = new DiskRights()) {
+                if (isRemoved) {
+                    remove(real, folder, node, rights);
+                } else {
+                    add(mount(real, folder), folder, node, rights);
+                }
             }
             return ExitCode.OK;
         });
@@ -139,30 +147,25 @@ final class PlaceCommand implements Callable<Integer> {
         return places.all().stream().filter(one -> one.directory().equals(real)).findFirst();
     }
 
-    private void add(Places.Mount mount, Path folder, ApiClient node) throws IOException, InterruptedException {
+    private void add(Places.Mount mount, Path folder, ApiClient node, DiskRights rights)
+            throws IOException, InterruptedException {
         Path real = mount.directory();
         Path aside = real.resolveSibling(real.getFileName() + ".before-lockstep");
-        boolean isNew = !Files.exists(mount.point());
-        Files.createDirectories(real);
-        if (isNew) {
-            // With its mode and owner, which the other servers get at once.
-            Files.copy(real, mount.point(), StandardCopyOption.COPY_ATTRIBUTES);
-        }
-        boolean wasMounted = Files.isSameFile(real, mount.point());
+        boolean wasMounted = Files.exists(real) && Files.exists(mount.point()) && Files.isSameFile(real, mount.point());
         if (!wasMounted) {
-            requireDecided(new TreeMerge(mount.point(), real, aside));
+            prepare(new TreeMerge(mount.point(), real, aside, rights));
             InstalledService.run(
                     "mount", "--bind", real.toString(), mount.point().toString());
         }
         places.add(mount);
         // A second mount of the folder alone shows the files that the first one hides.
-        Path view = Files.createTempDirectory("lockstep-place");
+        Path view = Files.createTempDirectory("lockstep-place").toRealPath();
         try {
             InstalledService.run("mount", "--bind", "--make-private", folder.toString(), view.toString());
             // After an interruption some of them may be deleted already, and must not count as only here.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
-            takeHidden(new TreeMerge(view.resolve(folder.relativize(mount.point())), real, aside), precedence);
+            takeHidden(new TreeMerge(view.resolve(folder.relativize(mount.point())), real, aside, rights), precedence);
         } finally {
             InstalledService.tryToRun("umount", view.toString());
             Files.delete(view);
@@ -174,34 +177,95 @@ final class PlaceCommand implements Callable<Integer> {
         }
     }
 
+    /// Refuses before it changes anything. Then makes the directory that one side lacks like the other one.
+    private void prepare(TreeMerge merge) throws IOException {
+        boolean hasOurs = Files.exists(merge.ours());
+        boolean hasTheirs = Files.exists(merge.theirs());
+        if (hasOurs && hasTheirs) {
+            requireDecided(merge);
+        }
+        if (!isOpen) {
+            requireNothingOpened(merge, hasOurs, hasTheirs);
+        }
+        Files.createDirectories(merge.ours());
+        if (!hasTheirs) {
+            // The other servers get its mode and owner at once.
+            Files.copy(merge.ours(), merge.theirs(), StandardCopyOption.COPY_ATTRIBUTES);
+            merge.takeAttributes(merge.ours(), merge.theirs());
+        } else if (!hasOurs || (!isOurs && isEmpty(merge.theirs()))) {
+            merge.takeAttributes(merge.theirs(), merge.ours());
+        }
+    }
+
     private void requireDecided(TreeMerge merge) throws IOException {
         List<Path> different = isOurs || isTheirs ? List.of() : merge.different();
         if (!different.isEmpty()) {
             throw new IOException(merge.ours() + " differs from " + merge.theirs() + " in " + different.size()
-                    + " of its files, such as "
-                    + different.subList(0, Math.min(NAMED_MAX, different.size()))
+                    + " of its files, such as " + some(different)
                     + ": add --theirs if the cluster's are to win, or --ours");
         }
     }
 
-    private static void takeHidden(TreeMerge merge, Precedence precedence) throws IOException, InterruptedException {
-        try (Stream<Path> hidden = Files.list(merge.theirs())) {
-            if (hidden.findAny().isEmpty()) {
-                return;
+    private static List<String> some(List<Path> names) {
+        return names.stream()
+                .limit(NAMED_MAX)
+                .map(name -> Escaped.of(Bytes.utf8(name.toString())))
+                .toList();
+    }
+
+    /// The files get a second path, with other directories above them, and the permissions of the side that wins.
+    private void requireNothingOpened(TreeMerge merge, boolean hasOurs, boolean hasTheirs) throws IOException {
+        Path winner = hasOurs && (isOurs || !hasTheirs) ? merge.ours() : merge.theirs();
+        if (hasOurs) {
+            requireNoBarrier(merge.ours(), merge.theirs(), winner, merge.rights());
+        }
+        if (hasTheirs && !isEmpty(merge.theirs())) {
+            requireNoBarrier(merge.theirs(), merge.ours(), winner, merge.rights());
+        }
+        List<Path> opened = hasOurs && hasTheirs
+                ? merge.opened(isOurs ? Precedence.OURS : isTheirs ? Precedence.THEIRS : Precedence.LOG)
+                : List.of();
+        if (!opened.isEmpty()) {
+            Path closed = isOurs ? merge.theirs() : merge.ours();
+            throw new IOException("the permissions of " + winner + " would open files that are closed in "
+                    + some(opened.stream().map(closed::resolve).toList())
+                    + ": give both sides the same permissions, or add --open");
+        }
+    }
+
+    /// @param winner the directory whose permissions both paths get
+    private static void requireNoBarrier(Path from, Path to, Path winner, DiskRights rights) throws IOException {
+        for (Path above = from.getParent(); above != null && !to.startsWith(above); above = above.getParent()) {
+            if (rights.isBarrier(above, winner)) {
+                throw new IOException(above + " keeps users out of " + from + " who could read it as " + to + ": close "
+                        + winner + " itself in the same way, such as by chmod 700, or add --open");
             }
+        }
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.findAny().isEmpty();
+        }
+    }
+
+    private static void takeHidden(TreeMerge merge, Precedence precedence) throws IOException, InterruptedException {
+        if (isEmpty(merge.theirs())) {
+            return;
         }
         merge.run(precedence);
         InstalledService.run("sync", "--file-system", merge.ours().toString());
         InstalledService.run("find", merge.theirs().toString(), "-xdev", "-mindepth", "1", "-delete");
     }
 
-    private void remove(Path real, Path folder, ApiClient node) throws IOException, InterruptedException {
+    private void remove(Path real, Path folder, ApiClient node, DiskRights rights)
+            throws IOException, InterruptedException {
         Places.Mount mount =
                 known(real).orElseThrow(() -> new IOException(real + " is no place; `lockstep place` lists them"));
         if (Files.isSameFile(real, mount.point())) {
             InstalledService.run("umount", "--lazy", mount.point().toString());
         }
-        new TreeMerge(real, mount.point(), real.resolveSibling(real.getFileName() + ".before-lockstep"))
+        new TreeMerge(real, mount.point(), real.resolveSibling(real.getFileName() + ".before-lockstep"), rights)
                 .run(Precedence.LOG);
         InstalledService.run("sync", "--file-system", folder.toString());
         accept(folder.relativize(mount.point()), node);

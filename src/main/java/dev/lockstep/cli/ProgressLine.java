@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 final class ProgressLine implements AutoCloseable {
     private static final Duration AFTER = Duration.ofSeconds(2);
     private static final Duration EVERY = Duration.ofSeconds(1);
-    private static final String CLEAR = "\r\033[K";
+    /// To the first column, and erase the line.
+    private static final String CLEAR = EscapingStream.ESCAPE + "[G" + EscapingStream.ESCAPE + "[K";
 
     private final long begunNanos = System.nanoTime();
     private final Supplier<String> text;

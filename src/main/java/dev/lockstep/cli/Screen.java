@@ -75,7 +75,9 @@ enum Screen {
     String paint(Colour colour, String text) {
         boolean isWanted =
                 Objects.requireNonNullElse(System.getenv("NO_COLOR"), "").isEmpty();
-        return colour != Colour.NONE && isWanted && isCapable() ? "\033[" + colour.code + "m" + text + "\033[0m" : text;
+        return colour != Colour.NONE && isWanted && isCapable()
+                ? EscapingStream.ESCAPE + "[" + colour.code + "m" + text + EscapingStream.ESCAPE + "[0m"
+                : text;
     }
 
     /// Java has no call for the size of a terminal.

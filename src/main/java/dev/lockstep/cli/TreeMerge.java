@@ -2,11 +2,13 @@ package dev.lockstep.cli;
 
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.model.Precedence;
+import dev.lockstep.node.DiskRights;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +20,12 @@ import java.util.stream.Stream;
 /// @param theirs the cluster's files
 /// @param ours   gets them
 /// @param aside  takes the files that lose
-record TreeMerge(Path theirs, Path ours, Path aside) {
+record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
+    /// A closed directory, in which a copy gets its permissions before anybody can open it.
     private static final String PART = ".lockstep-part";
+
+    private static final FileAttribute<?> CLOSED =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /// The names that both have with different contents, relative to the two directories.
     List<Path> different() throws IOException {
@@ -38,6 +44,40 @@ record TreeMerge(Path theirs, Path ours, Path aside) {
         }
     }
 
+    /// The names at which a side that loses has closed files, and the other one's permissions would open them.
+    List<Path> opened(Precedence precedence) throws IOException {
+        List<Path> opened = new ArrayList<>();
+        if (precedence != Precedence.THEIRS) {
+            findOpened(Path.of(""), precedence == Precedence.OURS, opened);
+        }
+        return opened;
+    }
+
+    /// Equal files that are open in the cluster hide nothing here.
+    ///
+    /// @return whether only `ours` has some of the entries below the directory
+    private boolean findOpened(Path directory, boolean isOurs, List<Path> opened) throws IOException {
+        boolean hasOwn = false;
+        for (Path name : list(ours, directory)) {
+            Path mine = ours.resolve(name);
+            Path other = theirs.resolve(name);
+            if (isDirectory(mine) && isDirectory(other)) {
+                hasOwn |= findOpened(name, isOurs, opened);
+            } else if (!exists(other)) {
+                hasOwn = true;
+            } else if (isOurs && isSame(mine, other) && rights.isMoreOpen(mine, other)) {
+                opened.add(name);
+            }
+        }
+        boolean isOpened = isOurs
+                ? rights.isMoreOpen(ours.resolve(directory), theirs.resolve(directory))
+                : hasOwn && rights.isMoreOpen(theirs.resolve(directory), ours.resolve(directory));
+        if (isOpened) {
+            opened.add(directory);
+        }
+        return hasOwn;
+    }
+
     /// Can be repeated after an interruption.
     ///
     /// @param precedence with [Precedence#THEIRS], files that only `ours` has are moved aside as well
@@ -51,6 +91,10 @@ record TreeMerge(Path theirs, Path ours, Path aside) {
             if (!exists(theirs.resolve(name))) {
                 moveAside(ours, name);
             }
+        }
+        if (takesAttributes) {
+            // First, because the directory may be all that closes the files that come.
+            takeAttributes(theirs.resolve(directory), ours.resolve(directory));
         }
         for (Path name : list(theirs, directory)) {
             Path from = theirs.resolve(name);
@@ -66,21 +110,17 @@ record TreeMerge(Path theirs, Path ours, Path aside) {
                 moveAside(theirs, name);
             }
         }
-        if (takesAttributes) {
-            takeAttributes(theirs.resolve(directory), ours.resolve(directory));
-        }
+        removePart(ours.resolve(directory).resolve(PART));
     }
 
     private void copy(Path name, Precedence precedence) throws IOException, InterruptedException {
         Path from = theirs.resolve(name);
         Path to = ours.resolve(name);
-        Path part = to.resolveSibling(PART);
-        Files.copy(
-                from,
-                part,
-                LinkOption.NOFOLLOW_LINKS,
-                StandardCopyOption.COPY_ATTRIBUTES,
-                StandardCopyOption.REPLACE_EXISTING);
+        removePart(to.resolveSibling(PART));
+        Path part = Files.createDirectory(to.resolveSibling(PART), CLOSED).resolve(PART);
+        Files.copy(from, part, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+        // The copy may have inherited a default list.
+        takeAttributes(from, part);
         if (exists(to)) {
             moveAside(ours, name);
         }
@@ -90,11 +130,17 @@ record TreeMerge(Path theirs, Path ours, Path aside) {
         }
     }
 
+    private static void removePart(Path part) throws IOException {
+        if (isDirectory(part)) {
+            Files.deleteIfExists(part.resolve(PART));
+        }
+        Files.deleteIfExists(part);
+    }
+
     private void moveAside(Path top, Path name) throws IOException, InterruptedException {
         Path kept = aside.resolve(name);
         if (!exists(aside)) {
-            Files.createDirectory(
-                    aside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(aside, CLOSED);
         }
         Files.createDirectories(Objects.requireNonNull(kept.getParent()));
         // The JDK moves no directory to another disk.
@@ -107,11 +153,21 @@ record TreeMerge(Path theirs, Path ours, Path aside) {
                 kept.toString());
     }
 
-    private static void takeAttributes(Path from, Path to) throws IOException {
-        boolean isLink = Files.isSymbolicLink(from);
-        for (String name : isLink
-                ? List.of("unix:uid", "unix:gid")
-                : List.of("unix:uid", "unix:gid", "unix:mode", "lastModifiedTime")) {
+    /// Gives an entry the owner and permissions of another one.
+    void takeAttributes(Path from, Path to) throws IOException {
+        take(from, to, "unix:uid", "unix:gid");
+        if (!Files.isSymbolicLink(from)) {
+            // With a list, the group's bits of the mode are its mask; without it they would open the file.
+            boolean hasSameLists = rights.copy(from, to);
+            take(from, to, "lastModifiedTime");
+            if (hasSameLists) {
+                take(from, to, "unix:mode");
+            }
+        }
+    }
+
+    private static void take(Path from, Path to, String... attributes) throws IOException {
+        for (String name : attributes) {
             Files.setAttribute(
                     to, name, Files.getAttribute(from, name, LinkOption.NOFOLLOW_LINKS), LinkOption.NOFOLLOW_LINKS);
         }

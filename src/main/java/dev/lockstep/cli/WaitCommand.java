@@ -1,6 +1,11 @@
 package dev.lockstep.cli;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,8 +25,17 @@ final class WaitCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "INDEX", description = "A log index.")
+    @Parameters(index = "0", paramLabel = "INDEX", description = "A log index.")
     private long index;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "PATH",
+            description = "Wait for these files or directories, and fail if this server cannot write them in time.")
+    private List<String> paths = new ArrayList<>();
+
+    @Option(names = "--strict", description = "Fail if this server cannot write any one file in time.")
+    private boolean isStrict;
 
     @Option(
             names = "--timeout",
@@ -33,10 +47,15 @@ final class WaitCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
+            StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
+            for (String path : paths) {
+                wanted.append("&path=")
+                        .append(URLEncoder.encode(MeantPath.find(path, Path.of(""), client), StandardCharsets.UTF_8));
+            }
             while (true) {
-                long left = Math.max(0, (deadline - System.nanoTime()) / 1_000_000_000L);
+                long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));
                 ApiClient.Answer answer =
-                        client.get("/v1/placed/" + index + "?wait=" + Math.min(left, STEP_SECONDS_MAX));
+                        client.get("/v1/placed/" + index + "?wait=" + Math.min(left, STEP_SECONDS_MAX) + wanted);
                 if (answer.statusCode() == 204) {
                     list(client);
                     return ExitCode.OK;

@@ -434,6 +434,18 @@ public final class ContentStore {
         }
     }
 
+    /// Opens a content for a client, who gets an error before its last byte if the file turns out to be another one.
+    ///
+    /// @param path     of a file in the folder that may have grown from the content
+    /// @param verifies whether to read the whole content first
+    /// @return null if the content is missing or damaged
+    public @Nullable OpenContent openToSend(Content.File content, RelativePath path, boolean verifies)
+            throws IOException {
+        OpenContent open = verifies ? open(content.digest()) : openUnverified(content.digest());
+        OpenContent own = open instanceof OpenFile file ? file.toSend(content, verifies) : open;
+        return own == null ? inFolder.openBeginning(path, content) : own;
+    }
+
     /// Starts to receive a content in order that is read once and gets no name.
     public Receiver receiveUnnamed(Content.File content) throws IOException {
         RelativePath part = files.partPath(content.digest());

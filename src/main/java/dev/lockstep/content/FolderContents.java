@@ -67,6 +67,15 @@ public final class FolderContents {
         return null;
     }
 
+    /// Opens the file at a path by [OpenFile#toSend] if it begins with a content, as a log that has grown does.
+    @Nullable
+    OpenContent openBeginning(RelativePath path, Content.File content) throws IOException {
+        Stamp stamp = folder.stat(path);
+        return stamp == null || stamp.kind() != Kind.FILE || stamp.sizeBytes() < content.sizeBytes()
+                ? null
+                : new OpenFile(folder.openRead(path), content.sizeBytes(), stamp).toSend(content, true);
+    }
+
     /// Registers the file with the content of a change that is not in the index yet.
     ///
     /// @param stamp the file holds this content only while it has this stamp

@@ -2,6 +2,7 @@ package dev.lockstep.content;
 
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /// A content in a file.
 final class OpenFile implements OpenContent {
+    /// Small, because a slow client keeps it in memory.
+    private static final int SEND_BYTES = 32 << 10;
+
     private final FileHandle file;
     private final @Nullable Stamp mustStay;
     private final long sizeBytes;
     private boolean mayGrow;
+    /// Set by [#toSend].
+    private @Nullable Digest sent;
+    private boolean isVerified;
 
     /// @param mustStay the stamp that the file must keep while it is read; null if no user can write to the file
     OpenFile(FileHandle file, long sizeBytes, @Nullable Stamp mustStay) {
@@ -43,6 +50,43 @@ final class OpenFile implements OpenContent {
     }
 
     @Override
+    public void read(long from, long to, Sink sink) throws IOException {
+        if (sent == null) {
+            OpenContent.super.read(from, to, sink);
+            return;
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(to - from, 1, SEND_BYTES));
+        for (long at = from; at < to; at += buffer.capacity()) {
+            read(buffer.clear().limit((int) Math.min(buffer.capacity(), to - at)), at);
+            boolean isLast = at + buffer.limit() == to;
+            if (isLast && (hasChanged() || (to - from == sizeBytes && !isVerified)) && !digest().equals(sent)) {
+                throw new IOException("changed while it was read: " + file.path());
+            }
+            sink.write(buffer.flip());
+        }
+    }
+
+    /// From now on the file may grow or be renamed while it is read. [#read(long, long, Sink)] then compares the
+    /// digest before it passes on the last bytes, as it does for a whole content that was not verified.
+    ///
+    /// @param verifies whether to compare the digest now as well
+    /// @return null, with the file closed, if the file does not hold the content
+    @Nullable
+    OpenFile toSend(Content.File content, boolean verifies) throws IOException {
+        sent = content.digest();
+        isVerified = verifies;
+        boolean isRight = false;
+        try {
+            isRight = sizeBytes == content.sizeBytes() && (!verifies || digest().equals(sent));
+            return isRight ? this : null;
+        } finally {
+            if (!isRight) {
+                close();
+            }
+        }
+    }
+
+    @Override
     public void copyTo(FileHandle target) throws IOException {
         if (file.copyTo(target, sizeBytes) != sizeBytes) {
             throw new IOException("shorter than its content: " + file.path());
@@ -63,9 +107,14 @@ final class OpenFile implements OpenContent {
         return this;
     }
 
+    private boolean hasChanged() throws IOException {
+        return mustStay != null && !file.stamp().isUnchangedSince(mustStay);
+    }
+
     private void requireUnchanged() throws IOException {
         if (mustStay != null
-                && !file.stamp().isUnchangedSince(mustStay)
+                && sent == null
+                && hasChanged()
                 && !(mayGrow && file.stamp().isLongerThan(mustStay))) {
             throw new IOException("changed while it was read: " + file.path());
         }

@@ -136,6 +136,10 @@ final class AccessList {
         if (user == owner) {
             return has(rights(OWNER), wanted);
         }
+        if (rules.containsKey(MASK) && rights(MASK) == 0) {
+            // Linux then decides by the permission bits alone (acl_permission_check in fs/namei.c).
+            return has(groups.contains(group) ? 0 : rights(OTHERS), wanted);
+        }
         if (rules.containsKey(NAMELESS)) {
             // The unnamed holder may be this user.
             return has(masked(rights(NAMELESS)) & masked(rights(GROUP)) & rights(OTHERS), wanted);
@@ -196,6 +200,20 @@ final class AccessList {
         if ((changed & ALL) != 0) {
             list.rules.put(OTHERS, mode & ALL);
         }
+        return list;
+    }
+
+    /// The access list of an entry that is created under this default list, see acl(5), "Object creation and
+    /// default ACLs".
+    ///
+    /// @param mode that the program asks for
+    AccessList inherited(int mode) {
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        String group = rules.containsKey(MASK) ? MASK : GROUP;
+        list.rules.put(OWNER, rights(OWNER) & mode >> 6);
+        list.rules.put(group, rights(group) & mode >> 3);
+        list.rules.put(OTHERS, rights(OTHERS) & mode);
         return list;
     }
 

@@ -6,7 +6,6 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.LockFiles;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
-import java.util.List;
 import java.util.Optional;
 
 /// Files that no person has made. If two nodes write one at the same time, the first in the log wins, and there is no
@@ -61,10 +60,5 @@ public final class GeneratedFiles {
         }
         return listed.decide(path, false)
                 .or(() -> BUILT_IN.decide(path, false).map(rule -> new IgnoreRules.Decision(0, rule.text(), true)));
-    }
-
-    /// Lines of the folder's list that are no rules.
-    public List<String> problems() {
-        return listed.problems();
     }
 }

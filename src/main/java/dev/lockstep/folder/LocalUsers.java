@@ -10,10 +10,13 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.FileSystems;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -38,10 +41,15 @@ public final class LocalUsers {
     private static final int GROUPS_USUAL = 64;
     private static final long AGE_NANOS = 10_000_000_000L;
     private static final int KEPT_MAX = 1000;
+    private static final int SET_GROUP = 02000;
+    private static final int UMASK = 022;
+    /// An id that no entry and no list has.
+    private static final int STRANGER = -2;
 
     private final LongSupplier clock;
     private final Accounts users;
     private final Accounts groups;
+    private final Owners owners;
     private final Map<Integer, Memberships> memberships = new ConcurrentHashMap<>();
 
     private record Memberships(Set<Integer> groups, long sinceNanos) {}
@@ -51,6 +59,7 @@ public final class LocalUsers {
         this.clock = clock;
         this.users = Accounts.users(clock);
         this.groups = Accounts.groups(clock);
+        this.owners = new Owners(clock);
     }
 
     /// A name to show to the user.
@@ -91,9 +100,24 @@ public final class LocalUsers {
         return id != Accounts.UNKNOWN && groupsOf(user).contains(id);
     }
 
-    /// These attributes with a user and the user's primary group as owners.
-    public Attributes owned(Attributes attributes, int user) {
-        return attributes.ownedBy(users.agreedName(user), groups.agreedName(users.groupOf(user)));
+    /// The attributes that the kernel gives a file or directory which a user creates with the usual umask.
+    ///
+    /// @param directory the parent, with its access control lists
+    public Attributes ofNew(int user, Kind kind, Stamp directory) {
+        int asked = kind == Kind.DIRECTORY ? 0777 : 0666;
+        AccessList defaults = lists(directory).defaults();
+        AccessList access = defaults.isEmpty() ? AccessList.of(asked & ~UMASK) : defaults.inherited(asked);
+        AccessLists lists = new AccessLists(access, kind == Kind.DIRECTORY ? defaults : AccessList.NONE);
+        int group = (directory.mode() & SET_GROUP) == 0 ? users.groupOf(user) : directory.group();
+        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode(), 1, user, group);
+        Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
+        // Without a name the file would get the group of a symlink that it replaces.
+        boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
+        return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
+    }
+
+    private static AccessLists lists(Stamp entry) {
+        return AccessLists.parse(entry.lists() == null ? "" : entry.lists());
     }
 
     public boolean isOwner(int user, Attributes agreed) {
@@ -103,10 +127,50 @@ public final class LocalUsers {
     /// @param rights all that are requested
     /// @param entry  with its access control lists
     public boolean may(int user, int rights, Stamp entry) {
-        AccessList list =
-                AccessLists.parse(entry.lists() == null ? "" : entry.lists()).access();
+        return may(user, groupsOf(user), rights, entry);
+    }
+
+    private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry) {
+        AccessList list = lists(entry).access();
         return (list.isEmpty() ? AccessList.of(entry.mode()) : list)
-                .allows(rights, user, groupsOf(user), entry.owner(), entry.group());
+                .allows(rights, user, groups, entry.owner(), entry.group());
+    }
+
+    /// Whether somebody besides root has a permission for one entry, and lacks one for another. Considers the users
+    /// that the entries name, and strangers in up to two of the groups that they name.
+    ///
+    /// @param open   with its access control lists
+    /// @param closed with its access control lists
+    public boolean isAnybodyOnlyIn(Stamp open, int has, Stamp closed, int lacks) {
+        Set<Integer> named = new HashSet<>(List.of(open.owner(), closed.owner()));
+        Set<Integer> teams = new HashSet<>(List.of(open.group(), closed.group(), STRANGER));
+        for (Stamp entry : List.of(open, closed)) {
+            for (String who : lists(entry).access().named()) {
+                (who.startsWith("u") ? named : teams).add(Integer.parseInt(who.substring(2)));
+            }
+        }
+        named.remove(0);
+        BiPredicate<Integer, Set<Integer>> isOnlyIn =
+                (user, groups) -> may(user, groups, has, open) && !may(user, groups, lacks, closed);
+        return named.stream().anyMatch(user -> isOnlyIn.test(user, groupsOf(user)))
+                || teams.stream()
+                        .flatMap(one -> teams.stream().map(other -> Set.copyOf(List.of(one, other))))
+                        .anyMatch(both -> isOnlyIn.test(STRANGER, both));
+    }
+
+    /// Gives an entry the permission bits and access control lists of another one. On a file system without lists,
+    /// nobody gets more than they allow.
+    ///
+    /// @param like with its access control lists
+    /// @return false if the entry lacks an access list now
+    public static boolean allowLike(Stamp like, Rights rights) throws FolderException {
+        int mode = like.mode() & Attributes.MODE_MASK;
+        AccessLists lists = lists(like);
+        if (rights.setLists(mode, lists.toString())) {
+            return true;
+        }
+        rights.setMode(lists.access().isEmpty() ? mode : lists.access().modeAlone());
+        return lists.access().isEmpty();
     }
 
     /// @param rights all that are requested

@@ -160,7 +160,8 @@ public final class MountedDisks {
                 || (path.depth() > 1 && path.name().equals(HIDDEN) && isTop(root, path.parent()));
     }
 
-    private static boolean isTop(FolderRoot root, RelativePath directory) {
+    /// Whether a directory is the mount point of a disk.
+    public static boolean isTop(FolderRoot root, RelativePath directory) {
         try {
             Stamp stamp = root.stat(directory);
             Stamp above = root.stat(directory.parent());

@@ -19,9 +19,12 @@ public final class Owners {
     /// Maximum number of names in the status.
     private static final int UNSET_MAX = 10;
 
+    private static final int GROUP_READS = 040;
+    private static final int OTHERS_READ = 04;
+
     /// The replicated owner of a file that was given to root. Another node makes it root's only if its directory
     /// is root's there.
-    private static final String ROOT = "root";
+    static final String ROOT = "root";
 
     private final Accounts users;
     private final Accounts groups;
@@ -229,6 +232,7 @@ public final class Owners {
         }
         compare("user ", agreed.owner(), users, left.owner());
         compare("group ", AccessLists.groupIn(agreed.group()), groups, left.group());
+        compareClosed(agreed, left, file);
         AccessLists lists = AccessLists.in(agreed.group());
         if (lists.isEmpty() && (left.lists() == null || left.lists().isEmpty())) {
             return;
@@ -243,6 +247,31 @@ public final class Owners {
             unset.add("access control lists are not set here");
         } else if (hasLists && lists.isEmpty()) {
             unset.add("the access control list of " + file + " stays here: too long, or set under an older release");
+        }
+    }
+
+    /// An entry that root has closed on another node gets the owner and group of its directory here, who can read
+    /// it. One entry is named for each of them.
+    private void compareClosed(Attributes agreed, Stamp left, Name file) {
+        if ((agreed.mode() & OTHERS_READ) != 0) {
+            return;
+        }
+        if (agreed.owner().isEmpty() && left.owner() != 0) {
+            addReader("user " + shown(users, left.owner()), file);
+        } else if ((agreed.mode() & GROUP_READS) != 0 && agreed.group().isEmpty() && left.group() != 0) {
+            addReader("group " + shown(groups, left.group()), file);
+        }
+    }
+
+    private static String shown(Accounts accounts, int id) {
+        String name = accounts.name(id);
+        return name.isEmpty() ? Integer.toUnsignedString(id) : name;
+    }
+
+    private void addReader(String who, Name file) {
+        String start = who + " can read root's closed ";
+        if (unset.stream().noneMatch(line -> line.startsWith(start))) {
+            unset.add(start + file + " here");
         }
     }
 

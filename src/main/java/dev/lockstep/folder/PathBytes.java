@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /// Converts a [Path] to bytes. Its text may lose some of them; its percent-encoded form does not.
-final class PathBytes {
+public final class PathBytes {
     private PathBytes() {}
 
-    static Bytes of(Path absolute) {
+    public static Bytes of(Path absolute) {
         byte[] encoded = absolute.toUri().getRawPath().getBytes(StandardCharsets.US_ASCII);
         ByteArrayOutputStream raw = new ByteArrayOutputStream(encoded.length);
         for (int i = 0; i < encoded.length; i++) {

@@ -1,7 +1,9 @@
 package dev.lockstep.history;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
+import dev.lockstep.content.Receiver;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
@@ -10,51 +12,47 @@ import dev.lockstep.model.Escaped;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.transfer.ContentSearch;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.zip.Deflater;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipException;
-import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /// Writes entries of a directory, with everything below them, as a ZIP archive of one moment. Any thread; blocks.
 public final class Archives {
     /// The file in an archive that names the entries that are not in it.
     static final String LEFT_OUT = "LEFT OUT.txt";
 
-    /// An archive ends with a list of its entries, which is in memory until then. For all archives together.
-    private static final int LISTS_BYTES_MAX = 24 << 20;
-    private static final int ENTRY_BYTES = 300;
     private static final int LEFT_OUT_MAX = 1_000;
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int LEFT_OUT_MODE = 0644;
     private static final Pattern COMPRESSED = Pattern.compile(
             "(?is).*\\.(jpe?g|png|gif|webp|avif|heic|mp[34]|m4[av]|mkv|mov|webm|zip|jar|t?gz|xz|zst|7z|od[tsp]|docx|xlsx|pptx)");
 
     private final Catalog catalog;
     private final ReadPoint readPoint;
     private final ContentSearch search;
-    private final Semaphore memory = new Semaphore(LISTS_BYTES_MAX);
+    private final ContentStore store;
 
-    public Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search) {
+    public Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search, ContentStore store) {
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
+        this.store = store;
     }
 
     /// @param isChosen selects entries of the directory itself
@@ -73,8 +71,8 @@ public final class Archives {
         Optional<OutputStream> open(long logIndex) throws IOException;
     }
 
-    /// @return the number of entries, after the archive was written
-    public ReadResult<Integer> write(Selection selection, boolean isLocal, Output output)
+    /// @return the directory, after the archive was written
+    public ReadResult<RelativePath> write(Selection selection, boolean isLocal, Output output)
             throws IOException, InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
@@ -86,7 +84,7 @@ public final class Archives {
         }
     }
 
-    private ReadResult<Integer> write(Catalog.View view, Selection selection, Output output) {
+    private ReadResult<RelativePath> write(Catalog.View view, Selection selection, Output output) {
         RelativePath directory = selection.directory();
         if (!directory.isRoot()
                 && view.find(directory)
@@ -94,28 +92,17 @@ public final class Archives {
                         .isEmpty()) {
             return new ReadResult.Missing<>("no directory is at " + directory);
         }
-        LongSummaryStatistics lists = new LongSummaryStatistics();
-        forEach(
-                view,
-                selection,
-                (path, _) -> lists.accept(ENTRY_BYTES + 2L * path.toBytes().size()));
-        if (lists.getSum() > LISTS_BYTES_MAX) {
-            return new ReadResult.Unfit<>(lists.getCount() + " entries are too many for one archive, which takes about "
-                    + LISTS_BYTES_MAX / Math.round(lists.getAverage()) + " of these: choose fewer");
-        }
-        if (!memory.tryAcquire((int) lists.getSum())) {
-            return new ReadResult.Unfit<>("other large archives are being downloaded: try again when they are done");
-        }
         try {
             Optional<OutputStream> out = output.open(view.appliedIndex());
             if (out.isPresent()) {
-                pack(view, selection, out.get());
+                try (Packing packing = new Packing(view, selection, out.get())) {
+                    forEach(view, selection, packing::visit);
+                    packing.finish();
+                }
             }
-            return new ReadResult.Found<>(view.appliedIndex(), (int) lists.getCount());
+            return new ReadResult.Found<>(view.appliedIndex(), directory);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
-        } finally {
-            memory.release((int) lists.getSum());
         }
     }
 
@@ -141,81 +128,121 @@ public final class Archives {
         }
     }
 
-    /// After a failure the archive is not finished, so that nobody takes it for whole.
-    private void pack(Catalog.View view, Selection selection, OutputStream out) throws IOException {
-        ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
-        List<String> leftOut = new ArrayList<>();
-        forEach(view, selection, (path, entry) -> {
-            String name = name(path, selection.directory());
+    /// One archive. Its central directory overflows into a temporary file among the staged contents.
+    private final class Packing implements ZipWriter.Overflow, AutoCloseable {
+        private final Catalog.View view;
+        private final Selection selection;
+        private final ZipWriter zip;
+        private final Instant now = Instant.now();
+        private final List<String> leftOut = new ArrayList<>();
+        /// The names with a percent sign in the current directory: only such names can occur twice.
+        private final Set<String> ambiguous = new HashSet<>();
+        private EntryId current = EntryId.ROOT;
+        private @Nullable Receiver overflow;
+
+        private Packing(Catalog.View view, Selection selection, OutputStream out) {
+            this.view = view;
+            this.selection = selection;
+            this.zip = new ZipWriter(out, this, ZoneId.systemDefault());
+        }
+
+        private void visit(RelativePath path, Entry entry) {
+            // A backslash would separate names on Windows, so bytes that are no text are written as `%NN`.
+            String name = new RelativePath(
+                            path.names().subList(selection.directory().depth(), path.depth()))
+                    .toString()
+                    .replace("\\x", "%");
             try {
-                add(
-                                zip,
-                                name,
-                                entry,
-                                entry.content().isDirectory()
-                                        ? selection.mayList().test(path)
-                                        : selection.mayRead().test(path, entry))
+                Optional<String> why = refusal(path, entry, name);
+                (why.isPresent() ? why : pack(path, entry, name))
                         .filter(_ -> leftOut.size() <= LEFT_OUT_MAX)
-                        .ifPresent(why -> leftOut.add(leftOut.size() == LEFT_OUT_MAX ? "and more" : name + ": " + why));
+                        .ifPresent(one -> leftOut.add(leftOut.size() == LEFT_OUT_MAX ? "and more" : name + ": " + one));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
-        });
-        if (!leftOut.isEmpty()) {
-            String name = LEFT_OUT;
-            while (view.find(selection.directory().child(Name.of(name))).isPresent()) {
-                name = "_" + name;
+        }
+
+        private Optional<String> refusal(RelativePath path, Entry entry, String name) {
+            if (!entry.parent().equals(current)) {
+                current = entry.parent();
+                ambiguous.clear();
             }
-            zip.putNextEntry(new ZipEntry(name));
-            zip.write((String.join("\n", leftOut) + "\n").getBytes(StandardCharsets.UTF_8));
+            if (!(entry.content().isDirectory()
+                    ? selection.mayList().test(path)
+                    : selection.mayRead().test(path, entry))) {
+                return Optional.of("you may not read it");
+            }
+            if (Bytes.utf8(name).size() >= ZipWriter.NAME_BYTES_MAX) {
+                return Optional.of("its path is too long");
+            }
+            return name.indexOf('%', name.lastIndexOf('/')) >= 0 && !ambiguous.add(name)
+                    ? Optional.of("another file has this name in the archive")
+                    : Optional.empty();
         }
-        zip.close();
-    }
 
-    /// A backslash would separate names on Windows, so bytes that are no text are written as `%NN`.
-    private static String name(RelativePath path, RelativePath top) {
-        return new RelativePath(path.names().subList(top.depth(), path.depth()))
-                .toString()
-                .replace("\\x", "%");
-    }
-
-    /// @return why the entry is left out
-    private Optional<String> add(ZipOutputStream zip, String name, Entry entry, boolean isAllowed) throws IOException {
-        if (!isAllowed) {
-            return Optional.of("you may not read it");
-        }
-        return switch (entry.content()) {
-            case Content.Symlink(Bytes target) -> Optional.of("a link to " + Escaped.of(target));
-            case Content.Directory() -> begin(zip, new ZipEntry(name + "/"));
-            case Content.File file -> {
-                if (!(search.open(file) instanceof ContentSearch.Found.Open(OpenContent content))) {
-                    yield Optional.of("no node that answers has its bytes");
+        /// @return why the entry is left out
+        private Optional<String> pack(RelativePath path, Entry entry, String name) throws IOException {
+            int mode = entry.attributes().mode();
+            switch (entry.content()) {
+                case Content.Symlink(Bytes target) -> {
+                    return Optional.of("a link to " + Escaped.of(target));
                 }
-                try (content) {
-                    ZipEntry packed = new ZipEntry(name);
-                    packed.setTime(
-                            TimeUnit.NANOSECONDS.toMillis(entry.attributes().mtimeNanos()));
-                    zip.setLevel(COMPRESSED.matcher(name).matches() ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
-                    Optional<String> refusal = begin(zip, packed);
-                    if (refusal.isEmpty()) {
-                        content.read(
-                                0,
-                                content.sizeBytes(),
-                                bytes -> zip.write(
-                                        bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()));
+                case Content.Directory() -> zip.addDirectory(new ZipWriter.Header(name + "/", mode, now, 0));
+                case Content.File file -> {
+                    if (!(search.openToSend(file, path, true) instanceof ContentSearch.Found.Open(OpenContent bytes))) {
+                        return Optional.of("no node that answers has its bytes");
                     }
-                    yield refusal;
+                    try (bytes) {
+                        Instant modified =
+                                Instant.ofEpochSecond(0, entry.attributes().mtimeNanos());
+                        zip.addFile(
+                                new ZipWriter.Header(name, mode, modified, file.sizeBytes()),
+                                !COMPRESSED.matcher(name).matches(),
+                                sink -> bytes.read(0, file.sizeBytes(), sink));
+                    }
                 }
             }
-        };
-    }
-
-    private static Optional<String> begin(ZipOutputStream zip, ZipEntry entry) throws IOException {
-        try {
-            zip.putNextEntry(entry);
             return Optional.empty();
-        } catch (ZipException twice) {
-            return Optional.of("another file has this name in the archive");
+        }
+
+        private void finish() throws IOException {
+            if (!leftOut.isEmpty()) {
+                String name = LEFT_OUT;
+                while (view.find(selection.directory().child(Name.of(name))).isPresent()) {
+                    name = "_" + name;
+                }
+                byte[] text = (String.join("\n", leftOut) + "\n").getBytes(StandardCharsets.UTF_8);
+                zip.addFile(
+                        new ZipWriter.Header(name, LEFT_OUT_MODE, now, text.length),
+                        true,
+                        sink -> sink.write(ByteBuffer.wrap(text)));
+            }
+            zip.finish();
+        }
+
+        @Override
+        public void add(ByteBuffer bytes) throws IOException {
+            if (overflow == null) {
+                overflow = store.receiveUnknown();
+            }
+            overflow.write(bytes);
+        }
+
+        @Override
+        public void readBack(OpenContent.Sink sink) throws IOException {
+            if (overflow != null) {
+                try (OpenContent kept = overflow.finishUnnamed()) {
+                    kept.read(0, kept.sizeBytes(), sink);
+                }
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            zip.close();
+            if (overflow != null) {
+                overflow.close();
+            }
         }
     }
 }

@@ -99,12 +99,15 @@ public final class Changes {
             long width = SEARCHED_MIN;
             while (found.size() < count && end > first + 1) {
                 long from = Math.max(first, end - 1 - width);
-                List<JournalLine> lines = new ArrayList<>();
+                Deque<JournalLine> lines = new ArrayDeque<>();
                 int read = 0;
                 for (JournalLine line : JournalPages.between(view, from, end)) {
                     read++;
                     if (filter.test(view, line)) {
                         lines.add(line);
+                    }
+                    if (lines.size() > count && lines.getFirst().logIndex() < line.logIndex()) {
+                        dropOldest(lines, count);
                     }
                 }
                 lines.reversed().forEach(found::addFirst);
@@ -120,6 +123,15 @@ public final class Changes {
                             .map(line -> new AgreedChange(line, false))
                             .toList());
         });
+    }
+
+    /// Removes the lines of the oldest commit if the others are enough.
+    private static void dropOldest(Deque<JournalLine> lines, int count) {
+        long oldest = lines.getFirst().logIndex();
+        long size = lines.stream().takeWhile(line -> line.logIndex() == oldest).count();
+        for (long left = lines.size() - size >= count ? size : 0; left > 0; left--) {
+            lines.removeFirst();
+        }
     }
 
     /// The log index of the last change that was proposed before a time, by the proposers' clocks. Of several

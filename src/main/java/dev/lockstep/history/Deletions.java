@@ -2,16 +2,16 @@ package dev.lockstep.history;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /// Lists deleted files that the history still has, the newest deletion first. Files that one node deleted together
@@ -25,7 +25,6 @@ public final class Deletions {
     private final Catalog.View view;
     private final RelativePath directory;
     private final Predicate<RelativePath> isShown;
-    private final Set<RelativePath> paths = new HashSet<>();
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private final Map<Cause, Group> latest = new HashMap<>();
     private final List<Group> groups = new ArrayList<>();
@@ -96,16 +95,19 @@ public final class Deletions {
     /// @param isShown whether a deleted path may be part of the result
     public static List<Deletion> of(
             Catalog.View view, RelativePath directory, int limit, Predicate<RelativePath> isShown) {
-        List<HistoryRecord> ends = new ArrayList<>();
+        // The records themselves would fill the heap.
+        record End(Revision revision, EntryId entry) {}
+        List<End> ends = new ArrayList<>();
         view.forEachHistory(records -> {
             HistoryRecord last = records.getLast();
             if (last.what() == HistoryRecord.What.DELETED && last.path().isPresent()) {
-                ends.add(last);
+                ends.add(new End(last.revision(), last.entry()));
             }
         });
-        ends.sort(Comparator.comparing(HistoryRecord::revision).reversed());
+        ends.sort(Comparator.comparing(End::revision).reversed());
         Deletions found = new Deletions(view, directory, isShown);
-        for (HistoryRecord end : ends) {
+        for (End next : ends) {
+            HistoryRecord end = view.end(next.entry()).orElseThrow();
             found.reached.put(end.by().node(), end.by().clockMillis());
             if (found.isComplete(limit)) {
                 break;
@@ -130,7 +132,7 @@ public final class Deletions {
 
     private void add(HistoryRecord end) {
         RelativePath path = end.path().orElseThrow();
-        if (!path.startsWith(directory) || !paths.add(path) || exists(path) || !isShown.test(path)) {
+        if (!path.startsWith(directory) || !view.isLastDeleted(end) || exists(path) || !isShown.test(path)) {
             return;
         }
         Cause cause = cause(path, end.by().node());

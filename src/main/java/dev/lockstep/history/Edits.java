@@ -7,6 +7,7 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.Place;
@@ -38,6 +39,7 @@ public final class Edits {
     private final ContentSearch search;
     private final ContentStore store;
     private final FolderReplica replica;
+    private final LocalObstacles local;
     private final String person;
 
     public Edits(
@@ -46,30 +48,32 @@ public final class Edits {
             Transfer transfer,
             ContentSearch search,
             ContentStore store,
-            FolderReplica replica) {
-        this(catalog, readPoint, transfer, search, store, replica, "");
-    }
-
-    private Edits(
-            Catalog catalog,
-            ReadPoint readPoint,
-            Transfer transfer,
-            ContentSearch search,
-            ContentStore store,
             FolderReplica replica,
-            String person) {
+            LocalObstacles local) {
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.transfer = transfer;
         this.search = search;
         this.store = store;
         this.replica = replica;
+        this.local = local;
+        this.person = "";
+    }
+
+    private Edits(Edits others, String person) {
+        this.catalog = others.catalog;
+        this.readPoint = others.readPoint;
+        this.transfer = others.transfer;
+        this.search = others.search;
+        this.store = others.store;
+        this.replica = others.replica;
+        this.local = others.local;
         this.person = person;
     }
 
     /// @param name by which the journal shows the changes
     public Edits by(String name) {
-        return new Edits(catalog, readPoint, transfer, search, store, replica, name);
+        return new Edits(this, name);
     }
 
     public FileWriter files() {
@@ -77,7 +81,7 @@ public final class Edits {
     }
 
     public PathEdits paths() {
-        return new PathEdits(this);
+        return new PathEdits(this, local);
     }
 
     public Restorer restorer() {
@@ -119,6 +123,9 @@ public final class Edits {
         /// @param paths the paths that the change affects
         record Propose(List<RelativePath> paths, Change change) implements Intent {}
 
+        /// Another change has to come first; then the edit is planned again.
+        record First(RelativePath path, Change change) implements Intent {}
+
         /// There is nothing to propose.
         record Settled(Writing result) implements Intent {}
     }
@@ -145,6 +152,8 @@ public final class Edits {
             Optional<Writing> result = switch (planOnly(edit)) {
                 case Intent.Settled(Writing settled) -> Optional.of(settled);
                 case Intent.Propose intent -> propose(edit, intent, deadline);
+                case Intent.First(RelativePath path, Change change) ->
+                    submit(new Intent.Propose(List.of(path), change), Optional.empty(), Edits::refusal, deadline);
             };
             if (result.isPresent()) {
                 return result.get();
@@ -159,20 +168,28 @@ public final class Edits {
         return switch (edit.prepare(deadline)) {
             case Prepared.Nowhere(String reason) -> Optional.of(new Writing.Gone(reason));
             case Prepared.NotInTime() -> Optional.of(new Writing.NotInTime(false));
-            case Prepared.Ready(Optional<Bytes> inline) -> {
-                try {
-                    Optional<Writing> result = await(
-                                    replica.propose(intent.paths(), intent.change(), inline, person), deadline)
-                            .flatMap(edit::decided);
-                    yield result.isEmpty() && System.nanoTime() - deadline > 0
-                            ? Optional.of(
-                                    new Writing.Refused(intent.paths().getFirst() + " is being changed all the time"))
-                            : result;
-                } catch (TimeoutException late) {
-                    yield Optional.of(new Writing.NotInTime(true));
-                }
-            }
+            case Prepared.Ready(Optional<Bytes> inline) -> submit(intent, inline, edit::decided, deadline);
         };
+    }
+
+    private static Optional<Writing> refusal(Outcome outcome) {
+        return outcome instanceof Outcome.Refused(String reason)
+                ? Optional.of(new Writing.Refused(reason))
+                : Optional.empty();
+    }
+
+    private Optional<Writing> submit(
+            Intent.Propose intent, Optional<Bytes> inline, Function<Outcome, Optional<Writing>> decided, long deadline)
+            throws IOException, InterruptedException {
+        try {
+            Optional<Writing> result = await(replica.propose(intent.paths(), intent.change(), inline, person), deadline)
+                    .flatMap(decided);
+            return result.isEmpty() && System.nanoTime() - deadline > 0
+                    ? Optional.of(new Writing.Refused(intent.paths().getFirst() + " is being changed all the time"))
+                    : result;
+        } catch (TimeoutException late) {
+            return Optional.of(new Writing.NotInTime(true));
+        }
     }
 
     /// Waits until a majority of the nodes has the content, including this one.
@@ -201,15 +218,17 @@ public final class Edits {
 
     // --- places ---
 
-    /// A file or symlink above the path, where a directory is needed.
-    static Optional<RelativePath> obstacle(Catalog.View view, RelativePath path) {
-        for (int depth = 1; depth < path.depth(); depth++) {
-            RelativePath above = new RelativePath(path.names().subList(0, depth));
-            if (view.find(above).filter(entry -> !entry.content().isDirectory()).isPresent()) {
-                return Optional.of(above);
-            }
+    /// Why no entry can be created at a path that has none.
+    Optional<String> obstacle(Catalog.View view, RelativePath path, boolean isDirectory) {
+        int bytes = path.toBytes().size();
+        if (bytes > Limits.PATH_BYTES_MAX) {
+            return Optional.of("a new path has at most " + Limits.PATH_BYTES_MAX + " bytes, not " + bytes
+                    + ": choose a shorter one");
         }
-        return Optional.empty();
+        List<Entry> above = view.along(path);
+        return above.isEmpty() || above.getLast().content().isDirectory()
+                ? local.toCreating(path, isDirectory)
+                : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is no directory");
     }
 
     static Place place(Catalog.View view, RelativePath path) {

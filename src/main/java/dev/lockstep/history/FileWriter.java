@@ -49,10 +49,9 @@ public final class FileWriter {
 
     /// Writes all bytes of a body as the new content of a file. Creates missing directories.
     ///
-    /// @param fresh the attributes of a new file, except its mtime
     /// @param timeout for the decision; large contents get additional time
     /// @throws IOException if the stream breaks off
-    public Writing put(RelativePath path, Uploads.Body body, Condition expected, Attributes fresh, Duration timeout)
+    public Writing put(RelativePath path, Uploads.Body body, Condition expected, Fresh fresh, Duration timeout)
             throws IOException, InterruptedException {
         if (!body.isSmall()
                 && edits.planOnly(new Saving(path, expected, fresh, null))
@@ -111,13 +110,10 @@ public final class FileWriter {
             if (!expected.test(live.map(Entry::revision))) {
                 return not(new Writing.Stale(path, live.map(Entry::revision)));
             }
-            Optional<RelativePath> obstacle = Edits.obstacle(view, path);
-            return obstacle.isPresent()
-                    ? not(new Writing.Refused(obstacle.get() + " is no directory"))
-                    : plan(Edits.place(view, path), live);
+            return plan(view, Edits.place(view, path), live);
         }
 
-        abstract Edits.Intent plan(Place place, Optional<Entry> live);
+        abstract Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live);
 
         static Edits.Intent not(Writing why) {
             return new Edits.Intent.Settled(why);
@@ -132,14 +128,14 @@ public final class FileWriter {
     }
 
     private final class Saving extends FileEdit {
-        private final Attributes fresh;
+        private final Fresh fresh;
         private final Uploads.@Nullable Received received;
         private boolean isSpread;
 
         private Saving(
                 RelativePath path,
                 Predicate<Optional<Revision>> expected,
-                Attributes fresh,
+                Fresh fresh,
                 Uploads.@Nullable Received received) {
             super(path, expected);
             this.fresh = fresh;
@@ -147,12 +143,20 @@ public final class FileWriter {
         }
 
         @Override
-        Edits.Intent plan(Place place, Optional<Entry> live) {
+        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
+            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
+            if (obstacle.isPresent()) {
+                return Edits.refused(obstacle.get());
+            }
+            Optional<Edits.Intent> above = fresh.missingAbove(place);
+            if (above.isPresent()) {
+                return above.get();
+            }
             Content.File content = received == null ? new Content.File(Digest.of(Bytes.EMPTY), 0) : received.file();
             long mtimeNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
             Attributes before = live.filter(entry -> entry.content() instanceof Content.File)
                     .map(Entry::attributes)
-                    .orElse(fresh);
+                    .orElse(fresh.file());
             Attributes attributes = new Attributes(before.mode(), mtimeNanos, before.owner(), before.group());
             return propose(
                     place,
@@ -186,7 +190,7 @@ public final class FileWriter {
         }
 
         @Override
-        Edits.Intent plan(Place place, Optional<Entry> live) {
+        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
             return live.isEmpty()
                     ? not(new Writing.Missing("nothing is at " + path))
                     : propose(

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,22 +37,11 @@ public final class FolderHistory {
     private final Catalog catalog;
     private final ReadPoint readPoint;
     private final ContentSearch search;
-    private final boolean isForParts;
 
     public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search) {
-        this(catalog, readPoint, search, false);
-    }
-
-    private FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search, boolean isForParts) {
-        this.isForParts = isForParts;
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
-    }
-
-    /// Opens contents without verifying all their bytes first, for somebody who skips through a film.
-    public FolderHistory forParts() {
-        return new FolderHistory(catalog, readPoint, search, true);
     }
 
     // --- log ---
@@ -60,7 +50,9 @@ public final class FolderHistory {
     ///
     /// @param isLocal whether to read this node's catalog without asking the others for the commit index
     /// @param limit up to [#LINES_MAX]
-    public ReadResult<PathHistory> log(RelativePath path, boolean isLocal, int limit)
+    /// @param isShown whether the old path of a file that was moved at a log index may be part of the result
+    public ReadResult<PathHistory> log(
+            RelativePath path, boolean isLocal, int limit, BiPredicate<RelativePath, Long> isShown)
             throws IOException, InterruptedException {
         OptionalLong index = readPoint.index(isLocal);
         if (index.isEmpty()) {
@@ -86,7 +78,7 @@ public final class FolderHistory {
                         read.index(),
                         current,
                         read.lines().stream()
-                                .map(line -> line(line, read.live(), holders))
+                                .map(line -> line(line, read.live(), holders, isShown))
                                 .toList(),
                         names(holders.unreached())));
     }
@@ -109,7 +101,8 @@ public final class FolderHistory {
         return digests;
     }
 
-    private static PathHistory.Line line(HistoryRecord line, Optional<Entry> live, Holders holders) {
+    private static PathHistory.Line line(
+            HistoryRecord line, Optional<Entry> live, Holders holders, BiPredicate<RelativePath, Long> isShown) {
         Content content = line.state().map(HistoryRecord.State::content).orElse(null);
         Attributes attributes =
                 line.state().map(HistoryRecord.State::attributes).orElse(null);
@@ -126,7 +119,11 @@ public final class FolderHistory {
                 content instanceof Content.Symlink(Bytes target) ? dev.lockstep.model.Escaped.of(target) : null,
                 attributes == null ? null : mode(attributes),
                 attributes == null ? null : modified(attributes),
-                line.path().filter(path -> isMove).map(RelativePath::toString).orElse(null),
+                line.path()
+                        .filter(path ->
+                                isMove && isShown.test(path, line.revision().logIndex()))
+                        .map(RelativePath::toString)
+                        .orElse(null),
                 line.isCurrent() && live.map(Entry::id).equals(Optional.of(line.entry())),
                 digest == null ? List.of() : names(holders.of(digest)),
                 digest != null && holders.isGone(digest));
@@ -170,11 +167,11 @@ public final class FolderHistory {
 
     // --- bytes ---
 
-    /// Opens a revision from any node that has its content.
+    /// A revision of a file or symlink.
     ///
     /// @param revision empty for the current one
-    public ReadResult<OpenRevision> open(RelativePath path, Optional<Revision> revision, boolean isLocal)
-            throws IOException, InterruptedException {
+    public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
+            throws InterruptedException {
         OptionalLong index = readPoint.index(isLocal);
         if (index.isEmpty()) {
             return new ReadResult.NoQuorum<>();
@@ -188,21 +185,15 @@ public final class FolderHistory {
                     : new ReadResult.Missing<>("no revision " + revision.get() + " of " + path + " is known");
         }
         HistoryRecord.State state = read.state().get();
-        return opened(path, state, read.index());
+        return found(path, state, read.index());
     }
 
-    private ReadResult<OpenRevision> opened(RelativePath path, HistoryRecord.State state, long index)
-            throws IOException {
-        return switch (state.content()) {
-            case Content.File file -> opened(path, state, file, index);
-            case Content.Symlink(Bytes target) ->
-                new ReadResult.Found<>(index, OpenRevision.symlink(state.contentRevision(), target));
-            case Content.Directory() -> throw new IllegalStateException("a directory has no bytes");
-        };
+    private ReadResult<FileRevision> found(RelativePath path, HistoryRecord.State state, long index) {
+        return new ReadResult.Found<>(index, new FileRevision(path, state.contentRevision(), state.content(), search));
     }
 
-    /// Opens a file as it was at an earlier log index.
-    public ReadResult<OpenRevision> open(RelativePath path, long at, boolean isLocal)
+    /// A file or symlink as it was at an earlier log index.
+    public ReadResult<FileRevision> find(RelativePath path, long at, boolean isLocal)
             throws IOException, InterruptedException {
         ReadResult<HistoryRecord.State> then = then(at, isLocal, view -> {
             Optional<Entry> found = view.find(path);
@@ -213,7 +204,7 @@ public final class FolderHistory {
                     ? missing(path, found)
                     : new ReadResult.Found<>(at, state(found.get()));
         });
-        return then.then(state -> opened(path, state, at));
+        return then.then(state -> found(path, state, at));
     }
 
     private static HistoryRecord.State state(Entry entry) {
@@ -244,16 +235,6 @@ public final class FolderHistory {
             return Optional.of(state(live.get()));
         }
         return revision.flatMap(asked -> view.history(path, asked)).flatMap(HistoryRecord::state);
-    }
-
-    private ReadResult<OpenRevision> opened(RelativePath path, HistoryRecord.State state, Content.File file, long index)
-            throws IOException {
-        return switch (isForParts ? search.openForPart(file) : search.open(file)) {
-            case ContentSearch.Found.Open(var content) ->
-                new ReadResult.Found<>(index, OpenRevision.file(state.contentRevision(), content));
-            case ContentSearch.Found.Nowhere(Holders holders) ->
-                new ReadResult.Gone<>(unavailable(path + "@" + state.contentRevision(), file, holders));
-        };
     }
 
     static String unavailable(String name, Content.File file, Holders holders) {

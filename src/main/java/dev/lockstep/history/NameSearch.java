@@ -7,16 +7,15 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
 import java.text.Normalizer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +32,22 @@ public final class NameSearch {
             .thenComparingLong(match -> match instanceof Match.Deleted deleted
                     ? -deleted.end().revision().logIndex()
                     : 0L);
+    private static final int DIRECTORIES_MAX = 2_000;
 
     private final Catalog.View view;
     private final List<String> words;
-    private final List<Match> matches = new ArrayList<>();
-    /// In the form that is compared.
+    private final int limit;
+    private final BiPredicate<RelativePath, Boolean> isShown;
+    /// The best matches so far, one for each path and at most `limit`.
+    private final NavigableSet<Kept> best =
+            new TreeSet<>(Comparator.comparing(Kept::match, BEST_FIRST).thenComparingLong(Kept::number));
+    private final Map<RelativePath, Kept> byPath = new HashMap<>();
+    /// A cache of paths in the form that is compared.
     private final Map<EntryId, String> directories = new HashMap<>();
-    private final Set<RelativePath> deletedDirectories = new HashSet<>();
+    private long offered;
+
+    /// @param number of two equal matches the one that was found first is the better one
+    private record Kept(Match match, RelativePath path, long number) {}
 
     /// One result. Times are milliseconds since 1970, 0 if unknown.
     ///
@@ -68,27 +76,29 @@ public final class NameSearch {
         record Deleted(int rank, String name, RelativePath path, HistoryRecord end) implements Match {}
     }
 
-    private NameSearch(Catalog.View view, String text) {
+    private NameSearch(Catalog.View view, String text, int limit, BiPredicate<RelativePath, Boolean> isShown) {
         this.view = view;
+        this.limit = limit;
+        this.isShown = isShown;
         this.words = Arrays.stream(BETWEEN_WORDS.split(comparable(text)))
                 .filter(word -> !word.isEmpty())
+                .distinct()
                 .toList();
     }
 
     /// The best results first.
     ///
     /// @param text words, of which the path contains each and the name at least one; never a pattern
-    /// @param isShown whether a path, deleted or not, may be part of the result
+    /// @param isShown whether the path of an entry, or with true of a deleted file, may be part of the result
     public static List<Found> of(
             Catalog.View view, String text, int limit, BiPredicate<RelativePath, Boolean> isShown) {
-        NameSearch search = new NameSearch(view, text);
+        NameSearch search = new NameSearch(view, text, limit, isShown);
         if (search.words.isEmpty()) {
             return List.of();
         }
         view.forEachEntry(search::compare);
         view.forEachHistory(records -> search.compare(records.getLast()));
-        search.matches.sort(BEST_FIRST);
-        return search.best(limit, isShown);
+        return search.best.stream().map(one -> shown(one.path(), one.match())).toList();
     }
 
     private static String comparable(String text) {
@@ -104,7 +114,7 @@ public final class NameSearch {
         String name = comparable(entry.name().toString());
         int rank = rank(name);
         if (rank >= 0 && (words.size() == 1 || containsAll(directory(entry.parent()) + name))) {
-            matches.add(new Match.Existing(rank, name, entry));
+            offer(new Match.Existing(rank, name, entry));
         }
     }
 
@@ -119,7 +129,7 @@ public final class NameSearch {
         String name = comparable(path.name().toString());
         int rank = rank(name);
         if (rank >= 0) {
-            matches.add(new Match.Deleted(rank, name, path, last));
+            offer(new Match.Deleted(rank, name, path, last));
         }
         for (RelativePath above = path.parent(); !above.isRoot(); above = above.parent()) {
             compare(above, last);
@@ -130,9 +140,8 @@ public final class NameSearch {
     private void compare(RelativePath directory, HistoryRecord end) {
         String name = comparable(directory.name().toString());
         int rank = rank(name);
-        boolean isMatch = rank >= 0 && containsAll(comparable(directory.toString()));
-        if (isMatch && deletedDirectories.add(directory)) {
-            matches.add(new Match.Deleted(rank, name, directory, end));
+        if (rank >= 0 && containsAll(comparable(directory.toString()))) {
+            offer(new Match.Deleted(rank, name, directory, end));
         }
     }
 
@@ -161,27 +170,39 @@ public final class NameSearch {
         if (known != null) {
             return known;
         }
-        Entry entry = view.entry(id);
-        String path = entry == null
-                ? ""
-                : directory(entry.parent()) + comparable(entry.name().toString()) + "/";
+        RelativePath found = id.equals(EntryId.ROOT) ? null : view.path(id);
+        String path = found == null ? "" : comparable(found.toString()) + "/";
+        if (directories.size() == DIRECTORIES_MAX) {
+            directories.clear();
+        }
         directories.put(id, path);
         return path;
     }
 
-    private List<Found> best(int limit, BiPredicate<RelativePath, Boolean> isShown) {
-        List<Found> found = new ArrayList<>();
-        Set<RelativePath> paths = new HashSet<>();
-        for (Match match : matches) {
-            if (found.size() == limit) {
-                break;
-            }
-            RelativePath path = path(match);
-            if (path != null && paths.add(path) && isShown.test(path, match instanceof Match.Deleted)) {
-                found.add(shown(path, match));
-            }
+    private void offer(Match match) {
+        if (best.size() == limit && BEST_FIRST.compare(match, best.last().match()) >= 0) {
+            return;
         }
-        return found;
+        RelativePath path = path(match);
+        Kept same = path == null ? null : byPath.get(path);
+        if (path == null || (same != null && BEST_FIRST.compare(match, same.match()) >= 0) || !isShown(match, path)) {
+            return;
+        }
+        Kept worse = same == null && best.size() == limit ? best.last() : same;
+        if (worse != null) {
+            best.remove(worse);
+            byPath.remove(worse.path());
+        }
+        Kept kept = new Kept(match, path, offered++);
+        best.add(kept);
+        byPath.put(path, kept);
+    }
+
+    /// A deleted directory is shown to those who may see a file that it had.
+    private boolean isShown(Match match, RelativePath path) {
+        return match instanceof Match.Deleted deleted
+                ? isShown.test(deleted.end().path().orElseThrow(), true)
+                : isShown.test(path, false);
     }
 
     /// @return null for a deleted path that has another entry now

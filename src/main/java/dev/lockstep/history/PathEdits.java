@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
 /// Renames and copies files and directories, and creates and deletes directories, on request. Any thread; blocks.
 public final class PathEdits {
@@ -28,23 +29,31 @@ public final class PathEdits {
     private static final Duration DECISION = Duration.ofSeconds(30);
 
     private final Edits edits;
+    private final LocalObstacles local;
 
-    PathEdits(Edits edits) {
+    PathEdits(Edits edits, LocalObstacles local) {
         this.edits = edits;
+        this.local = local;
     }
 
     /// Gives a file, or a directory with everything in it, another path. Creates missing directories.
-    public Writing move(RelativePath from, RelativePath to, Duration timeout) throws IOException, InterruptedException {
-        return edits.make(new Renaming(from, to), timeout);
+    ///
+    /// @param expected whether the current revision may be moved
+    public Writing move(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
+            throws IOException, InterruptedException {
+        return edits.make(new Renaming(from, to, expected), timeout);
     }
 
     /// Copies a file or link with its attributes, or makes an empty directory like another one. No content is sent
     /// between nodes that have the original. Creates missing directories.
-    public Writing copy(RelativePath from, RelativePath to, Duration timeout) throws IOException, InterruptedException {
+    ///
+    /// @param expected whether the current revision may be copied
+    public Writing copy(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
+            throws IOException, InterruptedException {
         long bytes = edits.read(view -> view.find(from)
                 .map(entry -> FolderHistory.sizeBytes(entry.content()))
                 .orElse(0L));
-        return edits.make(new Duplicate(from, to), FileWriter.forContent(timeout, bytes));
+        return edits.make(new Duplicate(from, to, expected), FileWriter.forContent(timeout, bytes));
     }
 
     public Writing createDirectory(RelativePath path, Attributes attributes, Duration timeout)
@@ -124,7 +133,7 @@ public final class PathEdits {
         return result;
     }
 
-    private abstract static class PathEdit implements Edits.Edit {
+    private abstract class PathEdit implements Edits.Edit {
         final RelativePath path;
 
         private PathEdit(RelativePath path) {
@@ -132,14 +141,14 @@ public final class PathEdits {
         }
 
         /// @return why nothing can be created at the path
-        static Optional<String> obstacle(Catalog.View view, RelativePath path) {
-            return view.find(path).isPresent()
-                    ? Optional.of(path + " is there already")
-                    : Edits.obstacle(view, path).map(file -> file + " is no directory");
+        final Optional<String> obstacle(Catalog.View view, Content content) {
+            return path.isRoot() || view.find(path).isPresent()
+                    ? Optional.of((path.isRoot() ? "/" : path) + " is there already")
+                    : edits.obstacle(view, path, content.isDirectory());
         }
 
         final Edits.Intent create(Catalog.View view, Content content, Attributes attributes) {
-            Optional<String> obstacle = path.isRoot() ? Optional.of("/ is there already") : obstacle(view, path);
+            Optional<String> obstacle = obstacle(view, content);
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
@@ -163,25 +172,44 @@ public final class PathEdits {
         }
     }
 
-    /// A directory is copied without its entries.
-    private final class Duplicate extends PathEdit {
-        private final RelativePath from;
-        private Content content = new Content.Directory();
+    /// Makes a new entry from an existing one.
+    private abstract class Derivation extends PathEdit {
+        final RelativePath from;
+        private final Predicate<Optional<Revision>> expected;
 
-        private Duplicate(RelativePath from, RelativePath to) {
+        private Derivation(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected) {
             super(to);
             this.from = from;
+            this.expected = expected;
         }
 
         @Override
-        public Edits.Intent plan(Catalog.View view) {
+        public final Edits.Intent plan(Catalog.View view) {
             Entry entry = view.find(from).orElse(null);
             if (entry == null) {
                 return new Edits.Intent.Settled(new Writing.Missing("nothing is at " + from));
             }
-            if (path.startsWith(from)) {
-                return Edits.refused(path + " is inside " + from + ", or the same");
+            if (!expected.test(Optional.of(entry.revision()))) {
+                return new Edits.Intent.Settled(new Writing.Stale(from, Optional.of(entry.revision())));
             }
+            return path.startsWith(from)
+                    ? Edits.refused(path + " is inside " + from + ", or the same")
+                    : plan(view, entry);
+        }
+
+        abstract Edits.Intent plan(Catalog.View view, Entry entry);
+    }
+
+    /// A directory is copied without its entries.
+    private final class Duplicate extends Derivation {
+        private Content content = new Content.Directory();
+
+        private Duplicate(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected) {
+            super(from, to, expected);
+        }
+
+        @Override
+        Edits.Intent plan(Catalog.View view, Entry entry) {
             content = entry.content();
             return create(view, content, entry.attributes());
         }
@@ -194,38 +222,26 @@ public final class PathEdits {
         }
     }
 
-    private static final class Renaming extends PathEdit {
-        private final RelativePath from;
-
-        private Renaming(RelativePath from, RelativePath to) {
-            super(to);
-            this.from = from;
+    private final class Renaming extends Derivation {
+        private Renaming(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected) {
+            super(from, to, expected);
         }
 
         @Override
-        public Edits.Intent plan(Catalog.View view) {
-            Optional<Entry> entry = view.find(from);
-            if (entry.isEmpty()) {
-                return new Edits.Intent.Settled(new Writing.Missing("nothing is at " + from));
-            }
-            if (path.startsWith(from)) {
-                return Edits.refused(path + " is inside " + from + ", or the same");
-            }
-            Optional<String> obstacle = obstacle(view, path);
+        Edits.Intent plan(Catalog.View view, Entry entry) {
+            Optional<String> obstacle = obstacle(view, entry.content()).or(() -> local.toMoving(from));
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
             Place place = Edits.place(view, path);
-            Change move =
-                    new Change.Move(List.of(new Change.Relocation(entry.get().id(), place)));
+            Change move = new Change.Move(List.of(new Change.Relocation(entry.id(), place)));
             return new Edits.Intent.Propose(
                     List.of(from, path),
-                    new Change.Conditional(
-                            List.of(asNow(Edits.place(view, from), entry.get()), free(place)), List.of(move)));
+                    new Change.Conditional(List.of(asNow(Edits.place(view, from), entry), free(place)), List.of(move)));
         }
     }
 
-    private static final class Creation extends PathEdit {
+    private final class Creation extends PathEdit {
         private final Attributes attributes;
 
         private Creation(RelativePath path, Attributes attributes) {
@@ -240,7 +256,7 @@ public final class PathEdits {
     }
 
     /// Deletes files and empty directories. Directories that have entries stay.
-    private static final class Removal extends PathEdit {
+    private final class Removal extends PathEdit {
         private final List<RelativePath> paths;
         private final long until;
 

@@ -2,11 +2,13 @@ package dev.lockstep.history;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
+import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
@@ -19,37 +21,58 @@ import org.jspecify.annotations.Nullable;
 /// Restores old revisions: proposes each as a new revision, based on the current one. Any thread; blocks.
 public final class Restorer {
     private final Catalog catalog;
-
     private final Edits edits;
 
     Restorer(Catalog catalog, Edits edits) {
         this.catalog = catalog;
-
         this.edits = edits;
+    }
+
+    /// Chooses the attributes of a restored file or symlink.
+    public interface Permissions {
+        /// @param live the entry that is replaced
+        Attributes of(HistoryRecord.State old, Optional<Entry> live);
+
+        /// For missing directories.
+        Fresh fresh();
     }
 
     /// @param revision empty for the last revision of a deleted path, or the one before the current revision
     /// @param expected whether the current revision is the one that the user saw; it is empty if there is no file
     public Writing restore(
-            RelativePath path, Optional<Revision> revision, Predicate<Optional<Revision>> expected, Duration timeout)
+            RelativePath path,
+            Optional<Revision> revision,
+            FileWriter.Condition expected,
+            Permissions permissions,
+            Duration timeout)
             throws IOException, InterruptedException {
-        return edits.make(new Restoration(path, revision, expected), timeout);
+        Writing result;
+        do {
+            result = edits.make(new Restoration(path, revision, expected, permissions), timeout);
+        } while (result instanceof Writing.Stale && expected.renew());
+        return result;
     }
 
     private final class Restoration implements Edits.Edit {
         private final RelativePath path;
         private final Optional<Revision> revision;
         private final Predicate<Optional<Revision>> expected;
+        private final Permissions permissions;
         private HistoryRecord.@Nullable State chosen;
         /// Whether the path has this content already, so that only attributes are restored.
         private boolean isThere;
         private @Nullable Content preparedContent;
         private Prepared prepared = Prepared.nothing();
 
-        private Restoration(RelativePath path, Optional<Revision> revision, Predicate<Optional<Revision>> expected) {
+        private Restoration(
+                RelativePath path,
+                Optional<Revision> revision,
+                Predicate<Optional<Revision>> expected,
+                Permissions permissions) {
             this.path = path;
             this.revision = revision;
             this.expected = expected;
+            this.permissions = permissions;
         }
 
         @Override
@@ -68,16 +91,21 @@ public final class Restorer {
             if (state.isEmpty()) {
                 return not(new Writing.Missing(unknown(path, live, revision)));
             }
-            Optional<RelativePath> obstacle = Edits.obstacle(view, path);
+            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
             if (obstacle.isPresent()) {
-                return not(new Writing.Refused(obstacle.get() + " is no directory"));
+                return Edits.refused(obstacle.get());
+            }
+            Place place = Edits.place(view, path);
+            Optional<Edits.Intent> above = permissions.fresh().missingAbove(place);
+            if (above.isPresent()) {
+                return above.get();
             }
             Change.Put put = new Change.Put(
-                    Edits.place(view, path),
+                    place,
                     live.map(Entry::id),
                     live.map(Entry::revision).orElse(Revision.NONE),
                     state.get().content(),
-                    state.get().attributes());
+                    permissions.of(state.get(), live));
             chosen = state.get();
             isThere = live.map(Entry::content).equals(Optional.of(put.content()));
             return new Edits.Intent.Propose(List.of(path), put);

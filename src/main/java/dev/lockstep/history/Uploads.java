@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,13 +26,14 @@ public final class Uploads {
     /// Left free on the disk for the log and the catalog.
     private static final long SPARE_BYTES = 256L << 20;
     private static final long CHECK_ROOM_EVERY_BYTES = 64L << 20;
-    /// Further uploads work, but cannot be continued.
-    private static final int NAMED_MAX = 64;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(10, TimeUnit.MINUTES);
+    /// Further uploads that break off cannot be continued.
+    private static final int KEPT_MAX = 64;
+    private static final long KEPT_MINUTES = 10;
     private static final Logger log = LoggerFactory.getLogger(Uploads.class);
 
     private final ContentStore store;
     private final Map<String, Upload> named = new ConcurrentHashMap<>();
+    private final Semaphore kept = new Semaphore(KEPT_MAX);
 
     public Uploads(ContentStore store) {
         this.store = store;
@@ -95,15 +96,15 @@ public final class Uploads {
         Received receive() throws IOException {
             byte[] first = offset == 0 ? stream.readNBytes(FolderReplica.INLINE_BYTES_MAX + 1) : new byte[0];
             if (offset == 0 && first.length <= FolderReplica.INLINE_BYTES_MAX) {
-                requireWhole(first.length);
+                requireWhole(first.length, sizeBytes);
                 Bytes bytes = Bytes.wrap(first);
                 return new Received(new Content.File(Digest.of(bytes), first.length), Optional.of(bytes));
             }
-            if (!store.hasRoom(sizeBytes - offset + SPARE_BYTES)) {
+            if (!store.hasRoom(Math.max(0, sizeBytes - offset) + SPARE_BYTES)) {
                 return null;
             }
             Upload upload = offset == 0 ? begin() : named.get(name);
-            if (upload == null || upload.sizeBytes != sizeBytes) {
+            if (upload == null || (upload.sizeBytes != sizeBytes && upload.sizeBytes >= 0 && sizeBytes >= 0)) {
                 throw new IllegalArgumentException("this node has no beginning of a file of this size: begin anew");
             }
             return receive(upload, first);
@@ -112,7 +113,7 @@ public final class Uploads {
         private Upload begin() throws IOException {
             cancel();
             Upload upload = new Upload(name, sizeBytes, store.receiveUnknown());
-            if (!name.isEmpty() && named.size() < NAMED_MAX) {
+            if (!name.isEmpty()) {
                 named.put(name, upload);
             }
             return upload;
@@ -139,21 +140,20 @@ public final class Uploads {
                     upload.write(this, ByteBuffer.wrap(buffer, 0, got));
                     isBrokenOff = true;
                 }
-                requireWhole(upload.receivedBytes());
-                isBrokenOff = false;
+                // A body from a pipe has no length, but the request that began the upload may have had one.
+                long announced = Math.max(sizeBytes, upload.sizeBytes);
+                isBrokenOff = upload.receivedBytes() < announced;
+                requireWhole(upload.receivedBytes(), announced);
                 return new Received(upload.finish(this), Optional.empty());
             } finally {
-                if (isBrokenOff && named.containsValue(upload)) {
-                    LATER.execute(() -> upload.closeUnlessTakenOver(this));
-                } else {
-                    upload.closeUnlessTakenOver(this);
-                }
+                upload.leave(this, isBrokenOff && !name.isEmpty());
             }
         }
 
-        private void requireWhole(long received) throws IOException {
-            if (sizeBytes >= 0 && received != sizeBytes) {
-                throw new IOException("the body has " + received + " bytes, not " + sizeBytes + " as announced");
+        private static void requireWhole(long received, long announced) {
+            if (announced >= 0 && received != announced) {
+                throw new IllegalArgumentException(
+                        "the file has " + received + " bytes, not " + announced + " as announced");
             }
         }
     }
@@ -165,6 +165,8 @@ public final class Uploads {
         private final long sizeBytes;
         private final Receiver receiver;
         private @Nullable Body writer;
+        /// While the upload is kept: completes with true when its time is over.
+        private @Nullable CompletableFuture<Boolean> expiry;
         private boolean isClosed;
 
         private Upload(String name, long sizeBytes, Receiver receiver) {
@@ -180,6 +182,7 @@ public final class Uploads {
         /// @return the number of bytes so far
         synchronized long takeOver(Body body) {
             writer = body;
+            stopKeeping();
             return receiver.received();
         }
 
@@ -201,14 +204,38 @@ public final class Uploads {
             }
         }
 
-        synchronized void closeUnlessTakenOver(Body body) {
-            if (body.equals(writer)) {
+        /// Ends a request. Does nothing if another one has taken over.
+        synchronized void leave(Body body, boolean isToKeep) {
+            if (isClosed || !body.equals(writer)) {
+                return;
+            }
+            // The body would keep its connection in memory.
+            writer = null;
+            if (isToKeep && kept.tryAcquire()) {
+                expiry = new CompletableFuture<Boolean>().completeOnTimeout(true, KEPT_MINUTES, TimeUnit.MINUTES);
+                var _ = expiry.thenAccept(this::expire);
+            } else {
                 close();
+            }
+        }
+
+        private synchronized void expire(boolean isOver) {
+            if (isOver && writer == null) {
+                close();
+            }
+        }
+
+        private void stopKeeping() {
+            if (expiry != null) {
+                expiry.complete(false);
+                expiry = null;
+                kept.release();
             }
         }
 
         synchronized void close() {
             named.remove(name, this);
+            stopKeeping();
             try {
                 if (!isClosed) {
                     isClosed = true;

@@ -2,12 +2,15 @@ package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.LocalUsers;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.history.Fresh;
 import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,8 @@ public final class FolderAccess implements AutoCloseable {
     public static final String ADMINISTRATORS = "administrators are root and the group " + GROUP;
 
     private static final int STICKY = 01000;
+    private static final int LISTING = LocalUsers.READ | LocalUsers.SEARCH;
     private static final int FOR_OTHERS = 077;
-    private static final int NEW_FILE_MODE = 0644;
 
     private final FolderRoot machine;
     private final RelativePath folder;
@@ -43,7 +45,7 @@ public final class FolderAccess implements AutoCloseable {
 
     public enum Wish {
         READ,
-        /// List the names in a directory.
+        /// List the entries of a directory, with their attributes.
         LIST,
         WRITE,
         DELETE,
@@ -73,10 +75,23 @@ public final class FolderAccess implements AutoCloseable {
         return user == 0 || user == self || users.isMember(user, GROUP);
     }
 
-    /// The attributes of a file that a user creates through the node, except its time.
-    public Attributes ofNewFile(int user) {
-        Attributes usual = new Attributes(NEW_FILE_MODE, 0);
-        return isAdministrator(user) ? usual : users.owned(usual, user);
+    public boolean isOwner(int user, Attributes agreed) {
+        return users.isOwner(user, agreed);
+    }
+
+    /// The attributes that the kernel would give a user's new file at a path, and the missing directories above it.
+    public Fresh ofNew(int user, RelativePath path) {
+        for (int depth = path.depth() - 1; depth >= 0; depth--) {
+            try {
+                Stamp above = machine.statWithLists(inMachine(path.names().subList(0, depth)));
+                if (above != null && above.kind() == Kind.DIRECTORY) {
+                    return new Fresh(users.ofNew(user, Kind.FILE, above), users.ofNew(user, Kind.DIRECTORY, above));
+                }
+            } catch (FolderException closedOrGone) {
+                // The next directory above it decides.
+            }
+        }
+        return Fresh.USUAL;
     }
 
     /// @param revision the requested one, for [Wish#READ] and [Wish#RESTORE]; empty for the default
@@ -94,21 +109,10 @@ public final class FolderAccess implements AutoCloseable {
             }
             above = directory == null ? above : next;
         }
-        Optional<String> agreed = agreedRefusal(user, wish, path);
-        if (agreed.isPresent()) {
-            return agreed;
-        }
         Visit visit = new Visit(user, path, whole, above, directory == null ? null : machine.statWithLists(whole));
-        return switch (wish) {
-            case READ -> visit.reading(revision);
-            case LIST -> visit.listing();
-            case WRITE -> visit.writing();
-            case DELETE -> visit.deleting();
-            case RESTORE -> {
-                Optional<String> reading = visit.reading(revision.or(() -> previous(path)));
-                yield reading.isPresent() ? reading : visit.writing();
-            }
-        };
+        Optional<Revision> asked = wish == Wish.RESTORE ? revision.or(() -> previous(path)) : revision;
+        Optional<String> refusal = visit.refusal(wish == Wish.RESTORE ? Wish.READ : wish, asked);
+        return wish == Wish.RESTORE && refusal.isEmpty() ? visit.refusal(Wish.WRITE, asked) : refusal;
     }
 
     /// The last changes of a path and its parent directories in the catalog. While they are the same, an earlier
@@ -122,40 +126,32 @@ public final class FolderAccess implements AutoCloseable {
         return catalog.read(view -> view.find(path));
     }
 
-    /// The catalog's entries for a path and its parent directories, as far as they exist.
     private List<Entry> entries(RelativePath path) {
-        return catalog.read(view -> IntStream.rangeClosed(1, path.depth())
-                .mapToObj(depth -> view.find(new RelativePath(path.names().subList(0, depth))))
-                .takeWhile(Optional::isPresent)
-                .map(Optional::get)
-                .toList());
+        return catalog.read(view -> view.along(path));
     }
 
     /// Checks the catalog's attributes too: a path on disk may have been renamed since, and lead to another file.
-    private Optional<String> agreedRefusal(int user, Wish wish, RelativePath path) {
-        List<Entry> entries = entries(path);
+    private Optional<String> agreedRefusal(int user, Wish wish, RelativePath path, List<Entry> entries) {
         boolean isThere = entries.size() == path.depth();
         String owner = "";
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             Attributes agreed = entry.attributes();
-            // A file without a known owner belongs to the owner of its directory.
-            owner = agreed.owner().isEmpty() ? owner : agreed.owner();
-            agreed = agreed.ownedBy(owner, agreed.group());
             int needed = LocalUsers.SEARCH;
             if (isThere && i == entries.size() - 1) {
                 needed = switch (wish) {
                     case READ -> LocalUsers.READ;
-                    case LIST -> entry.content().isDirectory() ? LocalUsers.READ : 0;
-                    case WRITE -> LocalUsers.WRITE;
+                    case LIST -> entry.content().isDirectory() ? LISTING : 0;
+                    case WRITE, RESTORE -> LocalUsers.WRITE;
                     case DELETE -> 0;
-                    case RESTORE -> LocalUsers.READ | LocalUsers.WRITE;
                 };
             } else if (i == (isThere ? entries.size() - 2 : entries.size() - 1)) {
-                boolean isChanged = wish == Wish.DELETE || (!isThere && (wish == Wish.WRITE || wish == Wish.RESTORE));
-                needed |= isChanged ? LocalUsers.WRITE : 0;
+                needed |= wish == Wish.DELETE || (!isThere && wish == Wish.WRITE) ? LocalUsers.WRITE : 0;
             }
-            if (!users.may(user, needed, agreed)) {
+            // An entry without a known owner is root's on one node, and on the others that of its directory.
+            owner = agreed.owner().isEmpty() ? owner : agreed.owner();
+            Attributes elsewhere = agreed.ownedBy(owner, agreed.group());
+            if (!users.may(user, needed, agreed) && !users.may(user, needed, elsewhere)) {
                 return refused(inMachine(path.names().subList(0, i + 1)), agreed);
             }
         }
@@ -203,6 +199,8 @@ public final class FolderAccess implements AutoCloseable {
         private final RelativePath whole;
         private final RelativePath above;
         private final @Nullable Stamp now;
+        private final List<Entry> entries;
+        private final Optional<Entry> agreed;
 
         /// @param whole the path from the root of the file system
         /// @param above the innermost existing parent directory
@@ -213,6 +211,36 @@ public final class FolderAccess implements AutoCloseable {
             this.whole = whole;
             this.above = above;
             this.now = now;
+            this.entries = entries(path);
+            this.agreed = entries.isEmpty() || entries.size() < path.depth()
+                    ? Optional.empty()
+                    : Optional.of(entries.getLast());
+        }
+
+        private Optional<String> refusal(Wish wish, Optional<Revision> revision) throws IOException {
+            Wish meant = wish == Wish.WRITE && isReplaced(revision) ? Wish.DELETE : wish;
+            Optional<String> refusal = agreedRefusal(user, meant, path, entries);
+            return refusal.isPresent()
+                    ? refusal
+                    : switch (meant) {
+                        case READ -> reading(revision);
+                        case LIST -> listing();
+                        case WRITE, RESTORE -> writing();
+                        case DELETE -> deleting();
+                    };
+        }
+
+        /// Only a regular file can be written. Anything else is replaced, as is a file that becomes a symlink, and
+        /// the directory decides about that: the mode of a symlink means nothing, see symlink(7).
+        ///
+        /// @param revision that is restored
+        private boolean isReplaced(Optional<Revision> revision) {
+            Optional<Content> restored = revision.flatMap(asked -> catalog.walk(view -> view.history(path, asked)))
+                    .flatMap(HistoryRecord::state)
+                    .map(HistoryRecord.State::content);
+            return (now != null && now.kind() != Kind.FILE && now.kind() != Kind.DIRECTORY)
+                    || agreed.map(Entry::content).orElse(null) instanceof Content.Symlink
+                    || (agreed.isPresent() && restored.orElse(null) instanceof Content.Symlink);
         }
 
         private Optional<String> needs(int rights, RelativePath of, @Nullable Stamp entry) {
@@ -220,7 +248,7 @@ public final class FolderAccess implements AutoCloseable {
         }
 
         private Optional<String> listing() {
-            return now != null && now.kind() == Kind.DIRECTORY ? needs(LocalUsers.READ, whole, now) : Optional.empty();
+            return now != null && now.kind() == Kind.DIRECTORY ? needs(LISTING, whole, now) : Optional.empty();
         }
 
         /// An old revision needs both its own permissions and the current ones. A deleted file can only be read by
@@ -231,7 +259,7 @@ public final class FolderAccess implements AutoCloseable {
             if (today.isPresent()) {
                 return today;
             }
-            Optional<EntryId> live = catalog.read(view -> view.find(path).map(Entry::id));
+            Optional<EntryId> live = agreed.map(Entry::id);
             Optional<HistoryRecord> then = catalog.walk(view -> revision.isPresent()
                     ? view.history(path, revision.get())
                     : live.isPresent() ? Optional.empty() : view.versions(path).previous());
@@ -257,14 +285,18 @@ public final class FolderAccess implements AutoCloseable {
 
         private Optional<String> deleting() throws IOException {
             Stamp directory = machine.statWithLists(above);
-            boolean isOthers = now != null
-                    && directory != null
-                    && (directory.mode() & STICKY) != 0
-                    && now.owner() != user
-                    && directory.owner() != user;
-            return now != null && isOthers
-                    ? refused(whole, now)
-                    : needs(LocalUsers.WRITE | LocalUsers.SEARCH, above, directory);
+            if (directory != null && (directory.mode() & STICKY) != 0 && directory.owner() != user) {
+                if (now != null && now.owner() != user) {
+                    return refused(whole, now);
+                }
+                // The entry is not placed yet.
+                if (now == null
+                        && agreed.isPresent()
+                        && !isOwner(user, agreed.get().attributes())) {
+                    return refused(whole, agreed.get().attributes());
+                }
+            }
+            return needs(LocalUsers.WRITE | LocalUsers.SEARCH, above, directory);
         }
     }
 

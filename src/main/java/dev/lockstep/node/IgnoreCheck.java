@@ -10,12 +10,15 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.verify.PathProblem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +31,10 @@ public final class IgnoreCheck {
 
     private final FolderRoot folder;
     private final Catalog catalog;
-    private Bytes checked = Bytes.EMPTY;
-    private List<String> problems = List.of();
-    private long checkedNanos;
+    /// By the name of the file. Guarded by this object.
+    private final Map<Name, Checked> checked = new HashMap<>();
+
+    private record Checked(Bytes text, long nanos, List<String> problems) {}
 
     IgnoreCheck(FolderRoot folder, Catalog catalog) {
         this.folder = folder;
@@ -72,7 +76,7 @@ public final class IgnoreCheck {
                 decision.map(IgnoreRules.Decision::text).orElse(null),
                 isReplicated,
                 path.isRoot() || isDirectory ? null : generatedBy(path),
-                problems());
+                problems(IgnoreRules.FILE));
     }
 
     private @Nullable String generatedBy(RelativePath path) throws IOException {
@@ -91,35 +95,31 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Appends the problems of the file to other ones.
+    /// Appends the problems of both files to other ones.
     List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
-        problems().forEach(problem -> all.add(new PathProblem(IgnoreRules.FILE.toString(), problem)));
-        try {
-            generated()
-                    .problems()
-                    .forEach(problem -> all.add(new PathProblem(GeneratedFiles.FILE.toString(), problem)));
-        } catch (IOException unreadable) {
-            // The scan reports an unreadable file.
+        for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE)) {
+            problems(file).forEach(problem -> all.add(new PathProblem(file.toString(), problem)));
         }
         return all;
     }
 
     /// Invalid lines, and rules that match nothing although they look right.
-    private synchronized List<String> problems() {
+    private synchronized List<String> problems(Name file) {
+        long now = System.nanoTime();
+        Checked known = checked.getOrDefault(file, new Checked(Bytes.EMPTY, now, List.of()));
         try {
-            Bytes text = IgnoreRules.read(folder, IgnoreRules.FILE);
-            long now = System.nanoTime();
-            if (!text.equals(checked) || now - checkedNanos > KEPT_NANOS) {
+            Bytes text = IgnoreRules.read(folder, file);
+            if (!text.equals(known.text()) || now - known.nanos() > KEPT_NANOS) {
                 IgnoreRules rules = IgnoreRules.parse(text);
-                problems = new ArrayList<>(rules.problems());
+                List<String> problems = new ArrayList<>(rules.problems());
                 problems.addAll(DoubtfulRules.find(rules, folder, PATIENCE));
-                checked = text;
-                checkedNanos = now;
+                known = new Checked(text, now, List.copyOf(problems));
+                checked.put(file, known);
             }
         } catch (IOException unreadable) {
             // The scan reports an unreadable file. Keep the previous problems.
         }
-        return List.copyOf(problems);
+        return known.problems();
     }
 }

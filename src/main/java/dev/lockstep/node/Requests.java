@@ -40,10 +40,11 @@ public record Requests(
         Catalog catalog = storage.catalog();
         ContentStore contents = storage.contents();
         ReadPoint readPoint = new ReadPoint(consensus, catalog);
-        Edits edits = new Edits(catalog, readPoint, transfer, search, contents, replica);
+        Edits edits = new Edits(
+                catalog, readPoint, transfer, search, contents, replica, new FolderObstacles(storage.folder()));
         return new Requests(
                 new FolderHistory(catalog, readPoint, search),
-                new Archives(catalog, readPoint, search),
+                new Archives(catalog, readPoint, search, contents),
                 new Changes(catalog, readPoint, progress, replica),
                 progress,
                 edits,

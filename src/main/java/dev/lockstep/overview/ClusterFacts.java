@@ -47,20 +47,19 @@ record ClusterFacts(
         return readers.contains(member.node());
     }
 
+    /// See [MemberFacts#withoutReasons].
+    ClusterFacts withoutReasons() {
+        return with(members.stream().map(MemberFacts::withoutReasons).toList());
+    }
+
     /// Without the readers that do not answer: they may be off for weeks.
     ClusterFacts present() {
+        return with(those(member -> member.isAnswering() || !isReader(member)));
+    }
+
+    private ClusterFacts with(List<MemberFacts> some) {
         return new ClusterFacts(
-                node,
-                nowMillis,
-                folder,
-                entries,
-                fileBytes,
-                conflicts,
-                burstChanges,
-                misfits,
-                those(member -> member.isAnswering() || !isReader(member)),
-                witness,
-                readers);
+                node, nowMillis, folder, entries, fileBytes, conflicts, burstChanges, misfits, some, witness, readers);
     }
 
     int voters() {

@@ -144,7 +144,12 @@ public final class ClusterOverview implements AutoCloseable {
         return ClusterView.of(freshFacts());
     }
 
-    private ClusterFacts freshFacts() {
+    /// Like [#view], without the reasons that the members give for their troubles.
+    public ClusterView viewWithoutReasons() {
+        return ClusterView.of(freshFacts().withoutReasons());
+    }
+
+    ClusterFacts freshFacts() {
         CompletableFuture<ClusterFacts> answer;
         boolean isMine;
         Duration patience;

@@ -24,6 +24,9 @@ public record ClusterView(
         Verdict verdict,
         List<LargeTransfer> transfers,
         List<Row> nodes) {
+    /// Replaces a text that may contain the names of files.
+    public static final String HIDDEN = "only administrators see this";
+
     public ClusterView {
         transfers = List.copyOf(transfers);
         nodes = List.copyOf(nodes);

@@ -1,6 +1,5 @@
 package dev.lockstep.overview;
 
-import dev.lockstep.model.Bytes;
 import dev.lockstep.node.Node;
 import dev.lockstep.periodic.Periodic;
 import java.time.Duration;
@@ -16,8 +15,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Sends events to subscribers (server-sent events), at most four messages a second: two with changes, one with
 /// the number of placed entries, one with the state of the cluster. Stops shortly after the last subscriber has
@@ -39,7 +38,6 @@ public final class EventStream implements AutoCloseable {
     private final ClusterOverview overview;
     private final CommitFeed feed;
     private final Consumer<Throwable> failed;
-    private final JsonMapper json = JsonMapper.shared();
 
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Deque<Message> remembered = new ArrayDeque<>();
@@ -58,9 +56,10 @@ public final class EventStream implements AutoCloseable {
     private long sentNanos;
     private Map<String, Long> placedBefore = Map.of();
 
-    /// @param id   log index of the last commit that the subscriber has received with this message
-    /// @param text in the form in which it is sent
-    public record Message(long id, Bytes text) {}
+    /// @param id        log index of the last commit that the subscriber has received with this message
+    /// @param forGuests the data for users who may not see all files; null if they do not get the message
+    public record Message(
+            long id, String event, Object data, @Nullable Supplier<Object> forGuests) {}
 
     /// The parts of the cluster's state whose change causes a message; running counters are left out.
     private record Gist(
@@ -124,7 +123,7 @@ public final class EventStream implements AutoCloseable {
     /// @return null if there are too many subscribers
     public @Nullable Subscription subscribe(OptionalLong after) {
         Subscription subscription = new Subscription();
-        ClusterView view = overview.view();
+        ClusterFacts facts = overview.freshFacts();
         synchronized (this) {
             if (isClosed || subscriptions.size() == SUBSCRIBERS_MAX) {
                 return null;
@@ -137,7 +136,7 @@ public final class EventStream implements AutoCloseable {
                         .filter(message -> message.id() > after.getAsLong())
                         .forEach(subscription::offer);
             } else {
-                subscription.offer(message("cluster", view));
+                subscription.offer(state(facts));
                 remembered.forEach(subscription::offer);
             }
             subscriptions.add(subscription);
@@ -162,7 +161,7 @@ public final class EventStream implements AutoCloseable {
                         "events-cluster",
                         thisRun,
                         CLUSTER_EVERY,
-                        () -> overview.factsInTime().map(ClusterView::of).ifPresent(this::tellCluster)));
+                        () -> overview.factsInTime().ifPresent(this::tellCluster)));
         loops.forEach(Periodic::start);
     }
 
@@ -201,7 +200,7 @@ public final class EventStream implements AutoCloseable {
             if (lines.isEmpty()) {
                 return;
             }
-            Message message = message("commits", new Commits(lastIndex, lines));
+            Message message = new Message(lastIndex, "commits", new Commits(lastIndex, lines), null);
             remembered.addLast(message);
             if (remembered.size() > REMEMBERED_MAX) {
                 rememberedAfter = remembered.removeFirst().id();
@@ -210,18 +209,20 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    private void tellCluster(ClusterView view) {
+    private void tellCluster(ClusterFacts facts) {
+        ClusterView view = ClusterView.of(facts);
         Map<String, Long> placed = placed(view);
         Gist gist = Gist.of(view);
         boolean isNews = !gist.equals(sentGist) || System.nanoTime() - sentNanos > CLUSTER_EVERY_NANOS;
         synchronized (this) {
             if (!placed.isEmpty()) {
-                sendAll(message("pulse", new Pulse(TimeUnit.MILLISECONDS.toSeconds(view.now()), placed)));
+                Pulse pulse = new Pulse(TimeUnit.MILLISECONDS.toSeconds(view.now()), placed);
+                sendAll(new Message(lastIndex, "pulse", pulse, () -> pulse));
             }
             if (isNews) {
                 sentGist = gist;
                 sentNanos = System.nanoTime();
-                sendAll(message("cluster", view));
+                sendAll(state(facts));
             }
         }
     }
@@ -243,9 +244,8 @@ public final class EventStream implements AutoCloseable {
         return placed;
     }
 
-    private Message message(String event, Object data) {
-        String text = "id: " + lastIndex + "\nevent: " + event + "\ndata: " + json.writeValueAsString(data) + "\n\n";
-        return new Message(lastIndex, Bytes.utf8(text));
+    private Message state(ClusterFacts facts) {
+        return new Message(lastIndex, "cluster", ClusterView.of(facts), () -> ClusterView.of(facts.withoutReasons()));
     }
 
     private void sendAll(Message message) {

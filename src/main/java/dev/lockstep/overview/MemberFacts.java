@@ -1,8 +1,10 @@
 package dev.lockstep.overview;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.lockstep.model.Address;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.wire.Wire;
+import java.util.List;
 import java.util.Set;
 
 /// One member, as another one sees it.
@@ -30,10 +32,25 @@ record MemberFacts(
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
 
+    /// The texts of a report that never contain the name of a file.
+    private static final Set<String> HARMLESS =
+            Set.of("version", "commit", "role", "leader", "folder", "failing_hooks");
+
     /// @param commits placed per second
     /// @param entries placed per second
     record Speed(long commits, long entries) {
         static final Speed NONE = new Speed(0, 0);
+    }
+
+    /// With all other texts of the report replaced, because the verdict quotes them.
+    MemberFacts withoutReasons() {
+        Wire.NodeReport.Builder shown = report.toBuilder();
+        for (FieldDescriptor field : report.getAllFields().keySet()) {
+            if (field.getJavaType() == FieldDescriptor.JavaType.STRING && !HARMLESS.contains(field.getName())) {
+                shown.setField(field, field.isRepeated() ? List.of() : ClusterView.HIDDEN);
+            }
+        }
+        return new MemberFacts(node, address, votes, isAnswering, heardMillis, shown.build(), pace, busyMillis);
     }
 
     boolean hasReported() {

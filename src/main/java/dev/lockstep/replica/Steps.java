@@ -38,7 +38,6 @@ final class Steps implements TurnTaker {
     private static final String OPEN = "a program has it open for writing";
     /// While more entries are to be placed, this method does not look for those in a directory that cannot be created.
     private static final int SORTED_MAX = 1 << 13;
-    private static final int REFUSALS_MAX = 100;
 
     private final Catalog catalog;
     private final FolderIndex index;
@@ -388,7 +387,7 @@ final class Steps implements TurnTaker {
                         .flatMap(id -> refusal(id, waiting.size()).stream())
                         .distinct()
                         .sorted(Comparator.comparing(Problem::path))
-                        .limit(REFUSALS_MAX)
+                        .limit(FolderReplica.REFUSALS_MAX)
                         .toList();
     }
 

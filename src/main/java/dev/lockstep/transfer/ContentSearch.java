@@ -7,6 +7,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -102,9 +103,30 @@ public final class ContentSearch {
     ///
     /// @throws IOException if this node's disk fails
     public Found open(Content.File content) throws IOException {
+        return open(content, () -> store.openVerified(content));
+    }
+
+    /// Like [#open], but opens this node's own copy by [ContentStore#openToSend].
+    public Found openToSend(Content.File content, RelativePath path, boolean verifies) throws IOException {
+        return open(content, () -> store.openToSend(content, path, verifies));
+    }
+
+    /// Whether a node reports a content. This node does not read its own copy for that.
+    public boolean isAnywhere(Content.File content) throws IOException {
+        return store.stands(content.digest())
+                || !holders(List.of(content.digest())).of(content.digest()).isEmpty();
+    }
+
+    @FunctionalInterface
+    private interface OwnCopy {
+        @Nullable
+        OpenContent open() throws IOException;
+    }
+
+    private Found open(Content.File content, OwnCopy copy) throws IOException {
         long startNanos = System.nanoTime();
         for (Duration pause = FIRST_PAUSE; ; pause = pause.multipliedBy(2)) {
-            Found found = openNow(content);
+            Found found = openNow(content, copy);
             if (found instanceof Found.Open || System.nanoTime() - startNanos > MOVING.toNanos()) {
                 return found;
             }
@@ -112,9 +134,8 @@ public final class ContentSearch {
         }
     }
 
-    private Found openNow(Content.File content) throws IOException {
-
-        OpenContent own = openOwn(content);
+    private Found openNow(Content.File content, OwnCopy copy) throws IOException {
+        OpenContent own = openOwn(copy);
         if (own != null) {
             return new Found.Open(own);
         }
@@ -130,15 +151,9 @@ public final class ContentSearch {
         return new Found.Nowhere(holders);
     }
 
-    /// Like [#open], but does not read all of this node's own copy first, for callers that want a part of it.
-    public Found openForPart(Content.File content) throws IOException {
-        OpenContent own = store.open(content.digest());
-        return own == null ? open(content) : new Found.Open(own);
-    }
-
-    private @Nullable OpenContent openOwn(Content.File content) {
+    private static @Nullable OpenContent openOwn(OwnCopy copy) {
         try {
-            return store.openVerified(content);
+            return copy.open();
         } catch (IOException changedMeanwhile) {
             return null;
         }

@@ -1,6 +1,7 @@
 package dev.lockstep.verify;
 
 import dev.lockstep.model.Problem;
+import dev.lockstep.replica.FolderReplica;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,5 +12,10 @@ import java.util.Optional;
 public record PlacedResult(Optional<String> late, List<Problem> unplaced) {
     public PlacedResult {
         unplaced = List.copyOf(unplaced);
+    }
+
+    /// Whether more entries than the listed ones may be unplaced.
+    public boolean isCut() {
+        return unplaced.size() >= FolderReplica.REFUSALS_MAX;
     }
 }

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -44,6 +45,10 @@ final class LoneNode implements AutoCloseable {
 
     Path folder() {
         return folder;
+    }
+
+    List<Route> routes() {
+        return server.routes();
     }
 
     HttpClient client() {

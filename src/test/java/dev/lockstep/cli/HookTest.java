@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,9 +21,36 @@ final class HookTest {
     @TempDir
     Path directory;
 
+    private final List<String> warnings = new ArrayList<>();
+
     private Path file(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("hooks.toml"), text);
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private List<Hook> read(Path file) throws InvalidConfiguration {
+        return Hook.read(file, Map.of(Path.of("/etc/nginx/sites"), "/sites"), warnings::add);
+    }
+
+    @Test
+    void wrongValuesAreNamedAndTheHookStillRuns() throws Exception {
+        Path file = file("""
+                [a]
+                paths = ["/etc/nginx/sites/*.conf", "/etc/nginx/sites-old/"]
+                run = "true"
+                at-start = "yes"
+                timeout = 0
+                """);
+
+        assertThat(read(file))
+                .singleElement()
+                .matches(hook -> hook.isAtStart() && hook.timeout().equals(Hook.USUAL_TIMEOUT));
+        assertThat(warnings)
+                .allMatch(line -> line.startsWith(file + ", [a]: "))
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith("write \"/sites/*.conf\""),
+                        line -> assertThat(line).contains("at-start is true or false"),
+                        line -> assertThat(line).contains("timeout = 0"));
     }
 
     @Test
@@ -38,7 +66,7 @@ final class HookTest {
                 timeout = "5m"
                 """);
 
-        assertThat(Hook.read(file))
+        assertThat(read(file))
                 .containsExactlyInAnyOrder(
                         new Hook(
                                 "reload-nginx",
@@ -60,7 +88,7 @@ final class HookTest {
                 "[\"a/b\"]\nrun = \"true\"", "letters, digits");
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
             Path file = file(mistake.getKey());
-            assertThatThrownBy(() -> Hook.read(file))
+            assertThatThrownBy(() -> read(file))
                     .isInstanceOf(InvalidConfiguration.class)
                     .hasMessageContaining(file.toString())
                     .hasMessageContaining(mistake.getValue());
@@ -72,7 +100,7 @@ final class HookTest {
         Path file = file("[a]\nrun = \"true\"");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
 
-        assertThatThrownBy(() -> Hook.read(file)).hasMessageContaining("may be changed by others");
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("may be changed by others");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.Precedence;
+import dev.lockstep.node.DiskRights;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,6 @@ final class PlacesTest {
     @CsvSource({"LOG, theirs, true, ours", "THEIRS, theirs, false, ours", "OURS, ours, true, theirs"})
     void mergeKeepsTheFileThatLoses(Precedence precedence, String winner, boolean isOwnKept, String loser)
             throws Exception {
-        TreeMerge merge = new TreeMerge(home.resolve("theirs"), home.resolve("ours"), home.resolve("aside"));
         for (String side : List.of("theirs", "ours")) {
             Files.writeString(
                     Files.createDirectories(home.resolve(side + "/both")).resolve("different"), side);
@@ -52,9 +52,14 @@ final class PlacesTest {
                             .resolve("file"),
                     side);
         }
-        assertThat(merge.different()).containsExactly(Path.of("both/different"));
+        try (DiskRights rights = new DiskRights()) {
+            Path real = home.toRealPath();
+            TreeMerge merge =
+                    new TreeMerge(real.resolve("theirs"), real.resolve("ours"), real.resolve("aside"), rights);
+            assertThat(merge.different()).containsExactly(Path.of("both/different"));
 
-        merge.run(precedence);
+            merge.run(precedence);
+        }
 
         assertThat(home.resolve("ours/both/different")).hasContent(winner);
         assertThat(home.resolve("aside/both/different")).hasContent(loser);

@@ -36,10 +36,10 @@ final class AccountsTest {
     @Test
     void whoCallsTheApiWithoutANameOwnsTheNewFile() {
         LocalUsers here = new LocalUsers(System::nanoTime);
-        Attributes owned = here.owned(new Attributes(0600, 1), NAMELESS);
+        Attributes owned = here.ofNew(NAMELESS, Kind.FILE, new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 0777, 2, 0, 0));
         assertThat(owned.owner()).isEqualTo("+" + NAMELESS);
         assertThat(here.isOwner(NAMELESS, owned)).isTrue();
-        assertThat(here.may(NAMELESS, LocalUsers.READ, owned)).isTrue();
-        assertThat(here.may(NAMELESS + 1, LocalUsers.READ, owned)).isFalse();
+        assertThat(here.may(NAMELESS, LocalUsers.WRITE, owned)).isTrue();
+        assertThat(here.may(NAMELESS + 1, LocalUsers.WRITE, owned)).isFalse();
     }
 }

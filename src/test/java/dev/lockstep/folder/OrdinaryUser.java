@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -17,11 +16,7 @@ public final class OrdinaryUser {
     private static final int NOBODY = 65534;
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
-    @SuppressWarnings("restricted") // Java has no call for it
-    private static final MethodHandle SET_USER = Linker.nativeLinker()
-            .downcallHandle(
-                    Linker.nativeLinker().defaultLookup().findOrThrow("setfsuid"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    private static final long SETGROUPS = System.getProperty("os.arch").equals("aarch64") ? 159 : 116;
 
     private OrdinaryUser() {}
 
@@ -40,7 +35,7 @@ public final class OrdinaryUser {
     public static void run(Callable<?> work) throws ExecutionException, InterruptedException {
         FutureTask<?> task = new FutureTask<>(() -> {
             if (IS_ROOT) {
-                becomeNobody();
+                call("setfsuid", NOBODY);
             }
             return work.call();
         });
@@ -48,9 +43,23 @@ public final class OrdinaryUser {
         task.get();
     }
 
-    private static void becomeNobody() {
+    /// Makes the calling thread of root another user for files and for the sockets that it opens, with one group.
+    public static void become(int user, int group) {
+        // The C library's setgroups would change all threads.
+        call("syscall", SETGROUPS);
+        call("setfsgid", group);
+        call("setfsuid", user);
+    }
+
+    /// Calls a function with an argument and two zeros.
+    @SuppressWarnings("restricted") // Java has no calls for this
+    private static void call(String name, long argument) {
+        Linker linker = Linker.nativeLinker();
+        FunctionDescriptor numbers =
+                FunctionDescriptor.ofVoid(ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
         try {
-            int _ = (int) SET_USER.invokeExact(NOBODY);
+            linker.downcallHandle(linker.defaultLookup().findOrThrow(name), numbers)
+                    .invokeExact(argument, 0L, 0L);
         } catch (Throwable impossible) {
             throw new IllegalStateException(impossible);
         }

@@ -149,6 +149,23 @@ final class OwnersTest {
     }
 
     @Test
+    void closedFileOfRootThatGetsTheOwnerOfItsDirectoryIsNamed() throws Exception {
+        assumeMayGiveAway();
+        give("", WEB);
+        solo.start();
+        peerMakes("page", SoloFolder.file("page"), 0644, "", "page");
+        awaitThere("page");
+        solo.awaitSettled();
+        assertThat(unset()).isEmpty();
+
+        peerMakes("key", SoloFolder.file("key"), 0600, "", "key");
+        awaitThere("key");
+        solo.awaitSettled();
+
+        assertThat(unset()).isEqualTo("user www-data can read root's closed key here");
+    }
+
+    @Test
     void whoHasNoNameHasTheSameNumberEverywhere() throws Exception {
         assumeMayGiveAway();
         Files.createDirectory(solo.folder.resolve("uploads"));

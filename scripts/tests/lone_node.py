@@ -1,0 +1,52 @@
+"""A cluster of one node, for the tests of commands."""
+
+import contextlib
+import os
+import subprocess
+import tempfile
+
+HERE = os.path.dirname(os.path.realpath(__file__))
+PROGRAM = os.path.realpath(os.environ.get("LOCKSTEP", os.path.join(HERE, "..", "..", "lockstep")))
+PORT = int(os.environ.get("TEST_PORT", "8001"))
+API = f"127.0.0.1:{PORT + 1}"
+
+
+@contextlib.contextmanager
+def running():
+    """Works in a new directory that everybody may enter, with the node's folder `shared` in it."""
+    with tempfile.TemporaryDirectory() as home:
+        os.chmod(home, 0o755)
+        os.chdir(home)
+        os.environ.update(LOCKSTEP_CONFIG=f"{home}/lockstep.toml", LOCKSTEP_LISTEN=f"127.0.0.1:{PORT}", LOCKSTEP_HTTP=API)
+        with subprocess.Popen([PROGRAM, "init", "--folder", "shared"], stderr=subprocess.PIPE, text=True) as node:
+            try:
+                assert any(" runs: " in line for line in node.stderr), "the node has ended"
+                yield os.path.realpath(home)
+            finally:
+                node.terminate()
+                node.communicate()
+
+
+def lockstep(*arguments):
+    """Returns the exit status, and all that the command has printed."""
+    ended = subprocess.run([PROGRAM, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return ended.returncode, ended.stdout
+
+
+def write(path, text):
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    with open(path, "w") as file:
+        file.write(text)
+
+
+def run_all(*cases):
+    """Runs every case, and ends with 1 if one has failed."""
+    failed = False
+    for case in cases:
+        try:
+            case()
+            print(f"ok      {case.__name__}")
+        except AssertionError as wrong:
+            failed = True
+            print(f"FAILED  {case.__name__}: {wrong!r}")
+    raise SystemExit(failed)

@@ -1,0 +1,221 @@
+package dev.lockstep.api;
+
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// One admitted request and its response. Every JSON answer leaves through this class, which gives a guest only the
+/// fields that the route lists. Used by the thread of the request.
+final class ApiCall {
+    static final String INDEX = "Lockstep-Index";
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+    private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
+    private static final long TIMEOUT_MILLIS_DEFAULT = 30_000;
+
+    private final HttpServletRequest request;
+    private final HttpServletResponse response;
+    private final Entrance.Pass pass;
+    private final Load.Share load;
+    private final JsonNode body;
+
+    /// @param body of a POST request; an empty object for other methods
+    ApiCall(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Entrance.Pass pass,
+            Load.Share load,
+            JsonNode body) {
+        this.request = request;
+        this.response = response;
+        this.pass = pass;
+        this.load = load;
+        this.body = body;
+    }
+
+    // --- the request ---
+
+    HttpServletRequest request() {
+        return request;
+    }
+
+    Person person() {
+        return pass.person();
+    }
+
+    Clearance clearance() {
+        return pass.clearance();
+    }
+
+    Load.Share load() {
+        return load;
+    }
+
+    boolean isHead() {
+        return request.getMethod().equals("HEAD");
+    }
+
+    /// The path after the name of the resource.
+    RelativePath path() {
+        return PathParameter.of(request);
+    }
+
+    Optional<String> parameter(String name) {
+        return Optional.ofNullable(request.getParameter(name));
+    }
+
+    List<String> parameters(String name) {
+        String[] values = request.getParameterValues(name);
+        return values == null ? List.of() : List.of(values);
+    }
+
+    boolean isSet(String parameter) {
+        return Boolean.parseBoolean(request.getParameter(parameter));
+    }
+
+    /// A parameter, cut to its range.
+    long number(String name, long usual, long least, long most) {
+        return number(name, request.getParameter(name), usual, least, most);
+    }
+
+    static long number(String name, @Nullable String given, long usual, long least, long most) {
+        if (given == null) {
+            return usual;
+        }
+        if (!isNumber(given)) {
+            throw new IllegalArgumentException(name + " is a number from " + least + " to " + most);
+        }
+        return Math.clamp(Long.parseLong(given), least, most);
+    }
+
+    static boolean isNumber(String text) {
+        return NUMBER.matcher(text).matches();
+    }
+
+    static Optional<Revision> revision(HttpServletRequest request) {
+        return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
+    }
+
+    JsonNode body() {
+        return body;
+    }
+
+    /// A text in the body.
+    String required(String name) {
+        String value = body.path(name).asString("");
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException("the body must name a " + name);
+        }
+        return value;
+    }
+
+    Duration timeout() {
+        long millis = body.path("timeoutMillis").asLong(TIMEOUT_MILLIS_DEFAULT);
+        return Duration.ofMillis(Math.clamp(millis, 1, TIMEOUT_MILLIS_MAX));
+    }
+
+    // --- the response ---
+
+    HttpServletResponse response() {
+        return response;
+    }
+
+    void json(Object value) throws IOException {
+        json(HttpServletResponse.SC_OK, value);
+    }
+
+    void json(int status, Object value) throws IOException {
+        byte[] bytes = serialize(value);
+        load.endTurn();
+        load.reserve(bytes.length);
+        send(response, status, bytes);
+    }
+
+    /// Sends one of many JSON objects on a line.
+    void line(Object value) throws IOException {
+        response.getOutputStream().write(serialize(value));
+        response.getOutputStream().write('\n');
+    }
+
+    private byte[] serialize(Object value) {
+        JsonMapper json = JsonMapper.shared();
+        Fields shown = pass.shown();
+        return json.writeValueAsBytes(shown == null ? value : shown.shown(json.valueToTree(value)));
+    }
+
+    void error(int status, String reason) throws IOException {
+        load.endTurn();
+        error(response, status, reason);
+    }
+
+    static void error(HttpServletResponse response, int status, String reason) throws IOException {
+        send(response, status, JsonMapper.shared().writeValueAsBytes(Map.of("error", reason)));
+    }
+
+    private static void send(HttpServletResponse response, int status, byte[] json) throws IOException {
+        response.setStatus(status);
+        response.setContentType("application/json;charset=utf-8");
+        response.getOutputStream().write(json);
+    }
+
+    void text(int status, String text) throws IOException {
+        response.setStatus(status);
+        response.setContentType("text/plain;charset=utf-8");
+        response.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Begins an answer of unknown length.
+    ///
+    /// @return false for `HEAD`, whose answer is complete and names no length (RFC 9110, section 8.6)
+    boolean beginStream(String type) throws IOException {
+        response.setContentType(type);
+        if (isHead()) {
+            response.flushBuffer();
+        }
+        return !isHead();
+    }
+
+    /// An order that may return a command to run on another server.
+    @FunctionalInterface
+    interface Order {
+        Optional<String> give() throws IOException, InterruptedException;
+    }
+
+    @FunctionalInterface
+    interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// Answers 409 with the reason if the order fails.
+    void order(Order order) throws IOException, InterruptedException {
+        Map<String, Object> answer = new LinkedHashMap<>();
+        answer.put("done", true);
+        try {
+            order.give().ifPresent(command -> answer.put("command", command));
+        } catch (IOException refused) {
+            error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
+            return;
+        }
+        json(answer);
+    }
+
+    /// Like [#order], without a command.
+    void perform(Action action) throws IOException, InterruptedException {
+        order(() -> {
+            action.run();
+            return Optional.empty();
+        });
+    }
+}

@@ -1,0 +1,225 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.effort.Effort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Clients fill each limit of the API of a node with the heap as shipped. It refuses, and replicates meanwhile.
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class RequestLimitsIT {
+    private static final int CLIENTS = 1_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static @Nullable LocalCluster started;
+
+    private final List<Socket> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void plan() throws IOException {
+        started = LocalCluster.planned(2);
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster().startAll();
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (Socket client : clients) {
+            client.close();
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster().close();
+    }
+
+    private static LocalCluster cluster() {
+        return Objects.requireNonNull(started);
+    }
+
+    private static Node node() {
+        return cluster().node(1);
+    }
+
+    /// A client that sends a text, and then neither sends nor reads.
+    private Socket stall(String text) throws IOException {
+        Socket client = new Socket();
+        clients.add(client);
+        client.setReceiveBufferSize(4096);
+        client.setSoTimeout((int) PATIENCE.toMillis());
+        client.connect(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                URI.create("http://" + node().http()).getPort()));
+        send(client, text);
+        return client;
+    }
+
+    private static void send(Socket client, String text) throws IOException {
+        client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String head(String request, String... fields) {
+        return request + " HTTP/1.1\r\nHost: localhost\r\n"
+                + Stream.of(fields).map(field -> field + "\r\n").collect(Collectors.joining()) + "\r\n";
+    }
+
+    private static int status(Socket client) throws IOException {
+        String line = new String(client.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.UTF_8);
+        assertThat(line).as(node().logTail()).startsWith("HTTP/1.1 ");
+        return Integer.parseInt(line.substring("HTTP/1.1 ".length()));
+    }
+
+    private static void assertReplicates() throws Exception {
+        String text = UUID.randomUUID().toString();
+        Files.writeString(node().folder().resolve("alive"), text);
+        assertThat(node().face().sync(true, PATIENCE).statusCode())
+                .as(node().logTail())
+                .isEqualTo(200);
+        assertThat(cluster().node(2).folder().resolve("alive")).hasContent(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT /v1/files/upload, 1000000, 40000", "POST /v1/sync, 65000, 64000"})
+    void slowBodiesAreRefusedBeforeTheyFillTheHeap(String request, int length, int sent) throws Exception {
+        Set<Integer> statuses = new TreeSet<>();
+        for (int i = 0; i < CLIENTS; i++) {
+            Socket client = stall(head(
+                    request, "Content-Type: application/json", "Content-Length: " + length, "Expect: 100-continue"));
+            int status = status(client);
+            statuses.add(status);
+            if (status == 100) {
+                send(client, " ".repeat(sent));
+            }
+        }
+
+        assertThat(statuses).containsExactly(100, 503);
+        assertReplicates();
+        disconnect();
+        Await.until(
+                "uploads work again",
+                PATIENCE,
+                () -> node().face().put("again", new byte[100_000]).statusCode() / 100 == 2);
+    }
+
+    @Test
+    void slowDownloadsAreRefusedBeforeTheyFillTheHeap() throws Exception {
+        Shell.in(node().folder(), "head -c 6000000 /dev/urandom > download");
+        assertReplicates();
+        Set<Integer> statuses = new TreeSet<>();
+        for (int i = 0; i < CLIENTS; i++) {
+            statuses.add(status(stall(head("GET /v1/files/download", "Range: bytes=1-"))));
+        }
+
+        assertThat(statuses).containsExactly(206, 503);
+        assertReplicates();
+    }
+
+    @Test
+    void longListsThatNobodyReadsAndSearchesWithManyMatchesFillNoHeap() throws Exception {
+        Path many = Files.createDirectories(node().folder().resolve("many"));
+        for (int i = 0; i < 2_000; i++) {
+            Files.createFile(many.resolve("x".repeat(240) + i));
+        }
+        assertReplicates();
+        for (int i = 0; i < 60; i++) {
+            for (String address : List.of("list/many", "journal?limit=10000", "search?q=x&limit=1000")) {
+                stall(head("GET /v1/" + address));
+            }
+        }
+        for (Socket client : clients) {
+            assertThat(status(client)).isIn(200, 503);
+        }
+
+        assertReplicates();
+    }
+
+    @Test
+    void longAndManyHeaderFieldsFillNoHeap() throws Exception {
+        String begun = "GET /healthz HTTP/1.1\r\nHost: localhost\r\n";
+        assertThat(status(stall(begun + "a:b\r\n".repeat(6_000)))).isEqualTo(431);
+        for (int i = 1; i < CLIENTS; i++) {
+            // The second request of a connection, which never ends.
+            assertThat(status(
+                            stall(begun + "Accept: a\r\n\r\n" + begun + "Accept: b\r\nCookie: " + "c".repeat(32_000))))
+                    .isEqualTo(200);
+        }
+
+        assertReplicates();
+    }
+
+    @Test
+    void brokenUploadsAreKeptUpToALimit() throws Exception {
+        int kept = 0;
+        for (int i = 0; i < 80; i++) {
+            String name = "a-broken-upload-" + i;
+            Socket client = stall(head("PUT /v1/files/broken", "Lockstep-Upload: " + name, "Content-Length: 1000000")
+                    + "x".repeat(40_000));
+            client.shutdownOutput();
+            byte[] _ = client.getInputStream().readAllBytes();
+            kept += node().face().get("/v1/uploads/" + name).body().contains(":0}") ? 0 : 1;
+        }
+
+        assertThat(kept).isEqualTo(64);
+        assertThat(status(stall(head(
+                        "PUT /v1/files/broken",
+                        "Lockstep-Upload: a-broken-upload-79",
+                        "Lockstep-Offset: 40000",
+                        "Content-Length: 960000"))))
+                .isEqualTo(400);
+        assertReplicates();
+    }
+
+    @Test
+    void pathsPastTheirLimitsAreRefusedAndADeepOneWorks() throws Exception {
+        node().face().put("moved", new byte[1]);
+        Map<String, Integer> targets = new LinkedHashMap<>();
+        targets.put("d/".repeat(30_000) + "x", 400);
+        targets.put(("d".repeat(200) + "/").repeat(200) + "x", 400);
+        targets.put("dd/".repeat(2_000) + "x", 409);
+        targets.put("d/".repeat(Effort.of(60, 2_047)) + "x", 204);
+
+        for (Map.Entry<String, Integer> target : targets.entrySet()) {
+            HttpResponse<String> answer =
+                    node().face().post("/v1/move/moved", "{\"to\":\"" + target.getKey() + "\"}", PATIENCE);
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(target.getValue());
+        }
+
+        assertReplicates();
+        assertThat(node().face().get("/v1/search?q=d+x").statusCode()).isEqualTo(200);
+        Await.until("the tree is deleted", PATIENCE, () -> status(stall(head("DELETE /v1/directories/d"))) == 204);
+        assertReplicates();
+    }
+}
