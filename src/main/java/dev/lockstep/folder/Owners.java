@@ -258,7 +258,9 @@ public final class Owners {
         }
         if (agreed.owner().isEmpty() && left.owner() != 0) {
             addReader("user " + shown(users, left.owner()), file);
-        } else if ((agreed.mode() & GROUP_READS) != 0 && agreed.group().isEmpty() && left.group() != 0) {
+        } else if ((agreed.mode() & GROUP_READS) != 0
+                && AccessLists.groupIn(agreed.group()).isEmpty()
+                && left.group() != 0) {
             addReader("group " + shown(groups, left.group()), file);
         }
     }

@@ -187,9 +187,10 @@ final class RequestLimitsIT {
             String name = "a-broken-upload-" + i;
             Socket client = stall(head("PUT /v1/files/broken", "Lockstep-Upload: " + name, "Content-Length: 1000000")
                     + "x".repeat(40_000));
+            Await.until("the node has the beginning", PATIENCE, () -> hasBeginning(name));
             client.shutdownOutput();
             byte[] _ = client.getInputStream().readAllBytes();
-            kept += node().face().get("/v1/uploads/" + name).body().contains(":0}") ? 0 : 1;
+            kept += hasBeginning(name) ? 1 : 0;
         }
 
         assertThat(kept).isEqualTo(64);
@@ -200,6 +201,10 @@ final class RequestLimitsIT {
                         "Content-Length: 960000"))))
                 .isEqualTo(400);
         assertReplicates();
+    }
+
+    private static boolean hasBeginning(String upload) throws Exception {
+        return node().face().get("/v1/uploads/" + upload).body().contains("40000");
     }
 
     @Test
