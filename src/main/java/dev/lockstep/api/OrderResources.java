@@ -10,6 +10,7 @@ import dev.lockstep.verify.SyncReport;
 import dev.lockstep.verify.VerifyReport;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,8 @@ final class OrderResources {
     private static final Address MEMBER = new Address("10.0.0.1", 8001);
     private static final Pattern HOOK = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final int HOOKS_MAX = 100;
+    private static final Duration SCAN_MAX = Duration.ofSeconds(5);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
 
     private final Node node;
     private final ClusterOverview overview;
@@ -58,8 +61,15 @@ final class OrderResources {
         call.perform(() -> node.acceptDisk(call.path()));
     }
 
+    /// The halt ends with the next scan. The answer waits for that, unless the folder is very large.
     void restoreMissing(ApiCall call) throws IOException, InterruptedException {
-        call.perform(node::restoreMissing);
+        call.perform(() -> {
+            node.restoreMissing();
+            long begun = System.nanoTime();
+            while (node.status().missing() > 0 && System.nanoTime() - begun < SCAN_MAX.toNanos()) {
+                Thread.sleep(ASK_AGAIN);
+            }
+        });
     }
 
     void resumeDeletions(ApiCall call) throws IOException, InterruptedException {

@@ -136,11 +136,14 @@ final class Journal {
     /// @param limit the number of lines; may be exceeded, because a commit is never divided
     static List<JournalLine> read(OrderedStore.Records records, long after, int limit) {
         List<JournalLine> lines = new ArrayList<>();
+        long[] weight = {0};
         records.scan(Keys.journal(after + 1, 0), Keys.after(Keys.JOURNAL), (key, stored) -> {
             long logIndex = Keys.journalIndex(key);
-            boolean continues = lines.size() < limit || lines.getLast().logIndex() == logIndex;
+            boolean continues = (lines.size() < limit && weight[0] < JournalLine.PAGE_WEIGHT_MAX)
+                    || lines.getLast().logIndex() == logIndex;
             if (continues) {
                 lines.add(line(logIndex, stored));
+                weight[0] += lines.getLast().weight();
             }
             return continues;
         });

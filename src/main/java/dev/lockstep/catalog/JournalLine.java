@@ -1,7 +1,9 @@
 package dev.lockstep.catalog;
 
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import java.util.List;
 import java.util.Optional;
 
 /// The change of one entry by a commit. Entries in a moved directory have no lines of their own, nor have entries
@@ -22,6 +24,9 @@ public record JournalLine(
         Optional<RelativePath> from,
         Optional<Entry> before,
         Optional<Entry> after) {
+    /// Of the [#weight] of the lines that are read together: 10,000 lines with usual paths have less.
+    public static final int PAGE_WEIGHT_MAX = 12 << 20;
+
     public enum What {
         CREATED,
         /// The content changed, and possibly the path.
@@ -41,6 +46,25 @@ public record JournalLine(
         boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT;
         return Optional.of(person.isEmpty() && isWritten ? entry().attributes().owner() : person)
                 .filter(name -> !name.isEmpty());
+    }
+
+    /// About the bytes of heap that the paths take, as names and as text.
+    public int weight() {
+        return weight(path) + from.map(JournalLine::weight).orElse(0);
+    }
+
+    private static int weight(RelativePath path) {
+        int weight = 0;
+        for (Name name : path.names()) {
+            weight += 64 + 4 * name.bytes().size();
+        }
+        return weight;
+    }
+
+    /// Whether more lines may follow those that [Catalog.View#journal] has returned.
+    public static boolean isFull(List<JournalLine> page, int limit) {
+        return page.size() >= limit
+                || page.stream().mapToLong(JournalLine::weight).sum() >= PAGE_WEIGHT_MAX;
     }
 
     /// The new entry, or the previous one if it was removed.

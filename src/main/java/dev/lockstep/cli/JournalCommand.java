@@ -73,7 +73,7 @@ final class JournalCommand implements Callable<Integer> {
                 for (JsonNode change : changes) {
                     add(rows, change);
                 }
-                if (changes.size() < PAGE || rows.size() > count) {
+                if (changes.isEmpty() || rows.size() > count) {
                     break;
                 }
                 before = "&before="

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The users of this machine and their access to files, by permission bits and access control lists. Any thread; a
 /// lookup may take as long as the directory service does.
@@ -27,6 +28,8 @@ public final class LocalUsers {
     public static final int WRITE = 2;
     /// For directories.
     public static final int SEARCH = 1;
+    /// As `ls -l` needs it. The kernel checks these two one by one, so different groups may grant them.
+    public static final int LIST = READ | SEARCH;
 
     private static final MethodHandle GROUPS_OF = NativeCalls.function(
             "getgrouplist",
@@ -132,8 +135,12 @@ public final class LocalUsers {
 
     private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry) {
         AccessList list = lists(entry).access();
-        return (list.isEmpty() ? AccessList.of(entry.mode()) : list)
-                .allows(rights, user, groups, entry.owner(), entry.group());
+        AccessList rules = list.isEmpty() ? AccessList.of(entry.mode()) : list;
+        return checks(rights).allMatch(one -> rules.allows(one, user, groups, entry.owner(), entry.group()));
+    }
+
+    private static IntStream checks(int rights) {
+        return rights == LIST ? IntStream.of(READ, SEARCH) : IntStream.of(rights);
     }
 
     /// Whether somebody besides root has a permission for one entry, and lacks one for another. Considers the users
@@ -180,8 +187,8 @@ public final class LocalUsers {
         AccessList list = named.isEmpty()
                 ? AccessList.of(agreed.mode())
                 : named.under(agreed.mode()).translated(this::id);
-        return list.allows(
-                rights, user, groupsOf(user), users.id(agreed.owner()), groups.id(AccessLists.groupIn(agreed.group())));
+        int group = groups.id(AccessLists.groupIn(agreed.group()));
+        return checks(rights).allMatch(one -> list.allows(one, user, groupsOf(user), users.id(agreed.owner()), group));
     }
 
     private String id(String who) {

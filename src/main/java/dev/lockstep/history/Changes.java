@@ -8,9 +8,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.replica.FolderReplica;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,48 +88,32 @@ public final class Changes {
 
     /// The newest changes after one log index and before another, in log order.
     ///
-    /// @param count may be exceeded, because a commit is never divided
+    /// @param count see [NewestLines]
     public Answer.Told latest(long after, long before, int count, BiPredicate<Catalog.View, JournalLine> filter) {
         return catalog.walk(view -> {
             long first = Math.max(after, view.journalSince());
-            Deque<JournalLine> found = new ArrayDeque<>();
+            List<JournalLine> found = List.of();
             long end = Math.min(before, view.appliedIndex() + 1);
             long width = SEARCHED_MIN;
-            while (found.size() < count && end > first + 1) {
+            while (!JournalLine.isFull(found, count) && end > first + 1) {
                 long from = Math.max(first, end - 1 - width);
-                Deque<JournalLine> lines = new ArrayDeque<>();
+                NewestLines newest = new NewestLines(count);
                 int read = 0;
                 for (JournalLine line : JournalPages.between(view, from, end)) {
                     read++;
                     if (filter.test(view, line)) {
-                        lines.add(line);
-                    }
-                    if (lines.size() > count && lines.getFirst().logIndex() < line.logIndex()) {
-                        dropOldest(lines, count);
+                        newest.add(line);
                     }
                 }
-                lines.reversed().forEach(found::addFirst);
+                found.forEach(newest::add);
+                found = newest.lines();
                 end = from + 1;
                 width = read < JournalPages.LINES ? width * 4 : SEARCHED_MIN;
             }
-            List<JournalLine> all = List.copyOf(found);
-            long oldest = all.size() <= count ? 0 : all.get(all.size() - count).logIndex();
             return new Answer.Told(
                     view.appliedIndex(),
-                    all.stream()
-                            .filter(line -> line.logIndex() >= oldest)
-                            .map(line -> new AgreedChange(line, false))
-                            .toList());
+                    found.stream().map(line -> new AgreedChange(line, false)).toList());
         });
-    }
-
-    /// Removes the lines of the oldest commit if the others are enough.
-    private static void dropOldest(Deque<JournalLine> lines, int count) {
-        long oldest = lines.getFirst().logIndex();
-        long size = lines.stream().takeWhile(line -> line.logIndex() == oldest).count();
-        for (long left = lines.size() - size >= count ? size : 0; left > 0; left--) {
-            lines.removeFirst();
-        }
     }
 
     /// The log index of the last change that was proposed before a time, by the proposers' clocks. Of several
@@ -246,7 +228,7 @@ public final class Changes {
     private Page page(Question question, long after) {
         return catalog.walk(view -> {
             List<JournalLine> all = view.journal(after, question.limit());
-            boolean isFull = all.size() >= question.limit();
+            boolean isFull = JournalLine.isFull(all, question.limit());
             return new Page(
                     view.journalSince() + 1,
                     isFull ? all.getLast().logIndex() : Math.max(after, view.appliedIndex()),

@@ -32,6 +32,8 @@ import java.util.function.Function;
 /// revisions as base, and plans again if another change came first. Any thread; blocks.
 public final class Edits {
     private static final long RETRY_MILLIS = 20;
+    /// Of a new path. Its missing directories are one commit, whose paths grow with the square of their number.
+    private static final int NEW_NAMES_MAX = 256;
 
     private final Catalog catalog;
     private final ReadPoint readPoint;
@@ -226,6 +228,10 @@ public final class Edits {
                     + ": choose a shorter one");
         }
         List<Entry> above = view.along(path);
+        if (path.depth() > NEW_NAMES_MAX && above.size() < path.depth() - 1) {
+            return Optional.of("missing directories are made only for a path of up to " + NEW_NAMES_MAX + " names, not "
+                    + path.depth() + ": choose a shorter one");
+        }
         return above.isEmpty() || above.getLast().content().isDirectory()
                 ? local.toCreating(path, isDirectory)
                 : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is no directory");

@@ -149,7 +149,7 @@ public final class EqualCopies {
                         view.forEachConflictCopy(entry, compare);
                     }
                 });
-        long end = lines.size() < PAGE ? view.appliedIndex() : lines.getLast().logIndex();
+        long end = JournalLine.isFull(lines, PAGE) ? lines.getLast().logIndex() : view.appliedIndex();
         return new Page(view, deletions.stream().distinct().toList(), new Position(null, end));
     }
 

@@ -34,7 +34,7 @@ final class JournalPages implements Iterator<JournalLine> {
     public boolean hasNext() {
         if (!page.hasNext() && !isLast) {
             List<JournalLine> lines = view.journal(read, LINES);
-            isLast = lines.size() < LINES || lines.getLast().logIndex() >= end;
+            isLast = !JournalLine.isFull(lines, LINES) || lines.getLast().logIndex() >= end;
             read = lines.isEmpty() ? read : lines.getLast().logIndex();
             page = lines.stream().filter(line -> line.logIndex() < end).iterator();
         }

@@ -34,7 +34,6 @@ public final class FolderAccess implements AutoCloseable {
     public static final String ADMINISTRATORS = "administrators are root and the group " + GROUP;
 
     private static final int STICKY = 01000;
-    private static final int LISTING = LocalUsers.READ | LocalUsers.SEARCH;
     private static final int FOR_OTHERS = 077;
 
     private final FolderRoot machine;
@@ -141,7 +140,7 @@ public final class FolderAccess implements AutoCloseable {
             if (isThere && i == entries.size() - 1) {
                 needed = switch (wish) {
                     case READ -> LocalUsers.READ;
-                    case LIST -> entry.content().isDirectory() ? LISTING : 0;
+                    case LIST -> entry.content().isDirectory() ? LocalUsers.LIST : 0;
                     case WRITE, RESTORE -> LocalUsers.WRITE;
                     case DELETE -> 0;
                 };
@@ -248,7 +247,7 @@ public final class FolderAccess implements AutoCloseable {
         }
 
         private Optional<String> listing() {
-            return now != null && now.kind() == Kind.DIRECTORY ? needs(LISTING, whole, now) : Optional.empty();
+            return now != null && now.kind() == Kind.DIRECTORY ? needs(LocalUsers.LIST, whole, now) : Optional.empty();
         }
 
         /// An old revision needs both its own permissions and the current ones. A deleted file can only be read by

@@ -23,6 +23,8 @@ import dev.lockstep.reconcile.Item;
 import dev.lockstep.reconcile.ProposedFiles;
 import dev.lockstep.scan.FileReader.StableRead;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -202,18 +204,30 @@ public final class FolderScanner {
         return directory == null ? null : new Spot(directory, path.name());
     }
 
+    /// Not recursive: a tree may be deeper than the stack.
+    ///
     /// @return null if there is no directory at the path
     private @Nullable Inode directory(RelativePath path) throws IOException {
-        if (path.isRoot()) {
-            return Inode.ROOT;
+        Deque<RelativePath> unknown = new ArrayDeque<>();
+        Inode inode = Inode.ROOT;
+        for (RelativePath above = path; !above.isRoot(); above = above.parent()) {
+            Inode known = directories.get(above);
+            if (known != null) {
+                inode = known;
+                break;
+            }
+            unknown.push(above);
         }
-        Inode known = directories.get(path);
-        if (known != null) {
-            return known;
+        while (inode != null && !unknown.isEmpty()) {
+            RelativePath next = unknown.pop();
+            inode = enter(next, new Spot(inode, next.name()));
         }
-        Spot spot = spot(path);
-        Stamp stamp = spot == null ? null : stat(path, spot);
-        if (spot == null || stamp == null || stamp.kind() != Kind.DIRECTORY || isLeftOut(path, spot, stamp)) {
+        return inode;
+    }
+
+    private @Nullable Inode enter(RelativePath path, Spot spot) throws IOException {
+        Stamp stamp = stat(path, spot);
+        if (stamp == null || stamp.kind() != Kind.DIRECTORY || isLeftOut(path, spot, stamp)) {
             return null;
         }
         Inode inode = Inode.of(stamp, spot);

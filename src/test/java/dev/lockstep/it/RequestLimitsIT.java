@@ -213,8 +213,9 @@ final class RequestLimitsIT {
         Map<String, Integer> targets = new LinkedHashMap<>();
         targets.put("d/".repeat(30_000) + "x", 400);
         targets.put(("d".repeat(200) + "/").repeat(200) + "x", 400);
-        targets.put("dd/".repeat(2_000) + "x", 409);
-        targets.put("d/".repeat(Effort.of(60, 2_047)) + "x", 204);
+        targets.put(("d".repeat(200) + "/").repeat(21) + "x", 409);
+        targets.put("d/".repeat(2_047) + "x", 409);
+        targets.put("d/".repeat(Effort.of(60, 255)) + "x", 204);
 
         for (Map.Entry<String, Integer> target : targets.entrySet()) {
             HttpResponse<String> answer =
