@@ -195,9 +195,8 @@ public final class Catalog implements AutoCloseable {
         /// The changes by the commits after a log index, in log order.
         ///
         /// @param after at least [#journalSince]
-        /// @param limit the number of lines; may be exceeded, because a commit is never divided. Very long
-        paths
-        ///     make them fewer, see [JournalLine#isFull]
+        /// @param limit the number of lines; may be exceeded, because a commit is never divided.
+        ///     Very long paths make them fewer, see [JournalLine#isFull]
         List<JournalLine> journal(long after, int limit);
 
         /// The journal is complete for all commits after this log index.

@@ -10,11 +10,11 @@ import java.util.List;
 /// Not thread-safe.
 final class NewestLines {
     private final int count;
-    private final Deque<Commit> commits = new ArrayDeque<>();
+    private final Deque<OneCommit> commits = new ArrayDeque<>();
     private int size;
     private long weight;
 
-    private static final class Commit {
+    private static final class OneCommit {
         private final List<JournalLine> lines = new ArrayList<>();
         private long weight;
     }
@@ -25,7 +25,7 @@ final class NewestLines {
 
     void add(JournalLine line) {
         if (commits.isEmpty() || commits.getLast().lines.getFirst().logIndex() != line.logIndex()) {
-            commits.add(new Commit());
+            commits.add(new OneCommit());
         }
         commits.getLast().lines.add(line);
         commits.getLast().weight += line.weight();
@@ -33,7 +33,7 @@ final class NewestLines {
         weight += line.weight();
         while (size - commits.getFirst().lines.size() >= count
                 || weight - commits.getFirst().weight >= JournalLine.PAGE_WEIGHT_MAX) {
-            Commit oldest = commits.removeFirst();
+            OneCommit oldest = commits.removeFirst();
             size -= oldest.lines.size();
             weight -= oldest.weight;
         }

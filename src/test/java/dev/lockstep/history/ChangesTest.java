@@ -2,7 +2,10 @@ package dev.lockstep.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.catalog.JournalLine;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ChangesTest {
@@ -23,6 +26,27 @@ final class ChangesTest {
         assertThat(before(20_000)).isEqualTo(19);
         assertThat(before(20_001)).isEqualTo(20);
         assertThat(before(1_000_000)).isEqualTo(50);
+    }
+
+    @Test
+    void pagesOfDeepPathsAreShortAndLeaveNothingOut() {
+        for (int i = 1; i <= 300; i++) {
+            edited.write("d/".repeat(1_000) + i, "text", i);
+        }
+        NewestLines newest = new NewestLines(10_000);
+        List<JournalLine> files = new ArrayList<>();
+
+        int firstPage = edited.catalog.read(view -> {
+            for (JournalLine line : JournalPages.between(view, 1, Long.MAX_VALUE)) {
+                newest.add(line);
+                files.add(line);
+            }
+            return view.journal(1, 10_000).size();
+        });
+
+        assertThat(files).hasSize(299);
+        assertThat(firstPage).isLessThan(200);
+        assertThat(newest.lines()).isEqualTo(files.subList(299 - firstPage, 299));
     }
 
     @Test

@@ -46,7 +46,12 @@ final class Edited {
     }
 
     private static Place place(String name) {
-        return new Place(List.of(), RelativePath.of(name).name());
+        RelativePath path = RelativePath.of(name);
+        return new Place(
+                path.parent().names().stream()
+                        .map(above -> new Place.Ancestor(EntryId.ROOT, above))
+                        .toList(),
+                path.name());
     }
 
     void write(String name, String text, long atMillis) {

@@ -93,6 +93,23 @@ final class DeletionProofIT {
         assertAllStandOn(first);
     }
 
+    @Test
+    void haltHasEndedWhenTheOrderToRestoreIsAnswered() throws Exception {
+        Node first = cluster.node(1);
+        first.term();
+        Shell.in(first.folder(), "rm -r d");
+        cluster.startAll();
+        awaitHalted(first, "lockstep resume --deletions");
+
+        assertThat(first.face().post("/v1/deletions/restore", "{}", SOON).statusCode())
+                .isEqualTo(200);
+
+        assertThat(first.face().post("/v1/deletions/restore", "{}", SOON).statusCode())
+                .isEqualTo(409);
+        cluster.awaitSame(SOON);
+        assertAllStandOn(first);
+    }
+
     /// Most is deleted while the node is down. It waits for a word, and history has all of it afterwards.
     @Test
     void massDeletionFoundAtStartWaitsForTheAdministrator() throws Exception {
