@@ -179,7 +179,7 @@ if (!process.env.BASE) {
         }
         assert.match(
             await page.getByRole('link', { name: 'Download' }).getAttribute('href'),
-            /\/v1\/files\/team\/r%e9sum%e9%5c\.txt\?/,
+            /^v1\/files\/team\/r%e9sum%e9%5c\.txt\?/,
         );
         assert.equal(await page.locator('main img').count(), 0);
         await close(page);

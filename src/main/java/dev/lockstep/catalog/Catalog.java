@@ -186,7 +186,7 @@ public final class Catalog implements AutoCloseable {
 
         /// Paths below the directory where a file or symlink was deleted and no entry exists now, in byte order.
         ///
-        /// @param limit the number of deleted paths to read
+        /// @param limit the number of deleted paths to read; fewer if they are very long
         List<RelativePath> deletedBelow(RelativePath directory, int limit);
 
         /// The number of superseded records.

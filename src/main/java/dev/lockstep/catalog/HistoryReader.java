@@ -3,6 +3,7 @@ package dev.lockstep.catalog;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.util.ArrayList;
@@ -138,12 +139,14 @@ record HistoryReader(OrderedStore.Records records) {
 
     List<RelativePath> deletedBelow(RelativePath directory, int limit) {
         List<RelativePath> paths = new ArrayList<>();
+        long[] weight = {0};
         records.scan(Keys.firstDeletedBelow(directory), Keys.afterDeletedBelow(directory), (key, _) -> {
             RelativePath path = Keys.deletedPath(key);
             if (paths.isEmpty() || !paths.getLast().equals(path)) {
                 paths.add(path);
+                weight[0] += path.weight();
             }
-            return paths.size() < limit;
+            return paths.size() < limit && weight[0] < Limits.LIST_WEIGHT_MAX;
         });
         return paths;
     }

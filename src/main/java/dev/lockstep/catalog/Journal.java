@@ -3,6 +3,7 @@ package dev.lockstep.catalog;
 import com.google.protobuf.ByteString;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.wire.Messages;
@@ -139,7 +140,7 @@ final class Journal {
         long[] weight = {0};
         records.scan(Keys.journal(after + 1, 0), Keys.after(Keys.JOURNAL), (key, stored) -> {
             long logIndex = Keys.journalIndex(key);
-            boolean continues = (lines.size() < limit && weight[0] < JournalLine.PAGE_WEIGHT_MAX)
+            boolean continues = (lines.size() < limit && weight[0] < Limits.LIST_WEIGHT_MAX)
                     || lines.getLast().logIndex() == logIndex;
             if (continues) {
                 lines.add(line(logIndex, stored));

@@ -1,7 +1,7 @@
 package dev.lockstep.catalog;
 
 import dev.lockstep.model.Entry;
-import dev.lockstep.model.Name;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +24,6 @@ public record JournalLine(
         Optional<RelativePath> from,
         Optional<Entry> before,
         Optional<Entry> after) {
-    /// Of the [#weight] of the lines that are read together: 10,000 lines with usual paths have less.
-    public static final int PAGE_WEIGHT_MAX = 12 << 20;
-
     public enum What {
         CREATED,
         /// The content changed, and possibly the path.
@@ -48,23 +45,15 @@ public record JournalLine(
                 .filter(name -> !name.isEmpty());
     }
 
-    /// About the bytes of heap that the paths take, as names and as text.
+    /// See [RelativePath#weight].
     public int weight() {
-        return weight(path) + from.map(JournalLine::weight).orElse(0);
-    }
-
-    private static int weight(RelativePath path) {
-        int weight = 0;
-        for (Name name : path.names()) {
-            weight += 64 + 4 * name.bytes().size();
-        }
-        return weight;
+        return path.weight() + from.map(RelativePath::weight).orElse(0);
     }
 
     /// Whether more lines may follow those that [Catalog.View#journal] has returned.
     public static boolean isFull(List<JournalLine> page, int limit) {
         return page.size() >= limit
-                || page.stream().mapToLong(JournalLine::weight).sum() >= PAGE_WEIGHT_MAX;
+                || page.stream().mapToLong(JournalLine::weight).sum() >= Limits.LIST_WEIGHT_MAX;
     }
 
     /// The new entry, or the previous one if it was removed.

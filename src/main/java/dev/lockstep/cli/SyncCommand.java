@@ -59,7 +59,7 @@ final class SyncCommand implements Callable<Integer> {
             }
             for (JsonNode file : report.path("unplaced")) {
                 System.err.println("lockstep: " + file.path("node").asString() + " cannot write "
-                        + file.path("path").asString() + ", and tries again: "
+                        + file.path("path").asString("a file") + ", and tries again: "
                         + file.path("reason").asString());
             }
             for (JsonNode line : report.path("unsettled")) {

@@ -6,6 +6,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
@@ -48,9 +49,12 @@ public final class Conflicts {
     public List<Conflict> list(int limit) {
         return catalog.walk(view -> {
             List<Conflict> conflicts = new ArrayList<>();
+            long weight = 0;
             for (Entry copy : view.conflictCopies(limit)) {
-                RelativePath path = view.path(copy.id());
+                RelativePath path = weight < Limits.LIST_WEIGHT_MAX ? view.path(copy.id()) : null;
                 if (path != null) {
+                    // Only its text stays.
+                    weight += 4L * path.toBytes().size();
                     conflicts.add(conflict(view, path, copy));
                 }
             }

@@ -3,6 +3,7 @@ package dev.lockstep.history;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -49,7 +50,7 @@ public final class Deletions {
     private static final class Group {
         private final Cause cause;
         private final long endMillis;
-        private final List<RelativePath> first = new ArrayList<>();
+        private final List<Name> first = new ArrayList<>();
         private long files;
         private long logIndex;
         private long startMillis;
@@ -65,7 +66,7 @@ public final class Deletions {
             logIndex = end.revision().logIndex();
             startMillis = end.by().clockMillis();
             if (first.size() < NAMES_MAX) {
-                first.add(path);
+                first.add(path.name());
             }
         }
 
@@ -75,14 +76,13 @@ public final class Deletions {
                     logIndex,
                     endMillis,
                     cause.node().value(),
-                    isOneFile ? first.getFirst().toString() : cause.top().isRoot() ? "" : cause.top() + "/",
+                    isOneFile
+                            ? cause.top().child(first.getFirst()).toString()
+                            : cause.top().isRoot() ? "" : cause.top() + "/",
                     files,
                     isOneFile || cause.isGone()
                             ? List.of()
-                            : first.stream()
-                                    .sorted()
-                                    .map(path -> path.name().toString())
-                                    .toList());
+                            : first.stream().sorted().map(Name::toString).toList());
         }
     }
 

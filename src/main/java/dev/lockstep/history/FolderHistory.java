@@ -9,6 +9,7 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
@@ -266,11 +267,7 @@ public final class FolderHistory {
         }
         return catalog.walk(view -> {
             Optional<Entry> found = view.find(path);
-            List<String> deleted = withDeleted
-                    ? view.deletedBelow(path, ENTRIES_MAX).stream()
-                            .map(RelativePath::toString)
-                            .toList()
-                    : List.of();
+            List<RelativePath> deleted = withDeleted ? view.deletedBelow(path, ENTRIES_MAX) : List.of();
             if (found.isEmpty() && !path.isRoot() && deleted.isEmpty()) {
                 return new ReadResult.Missing<>("nothing is at " + path);
             }
@@ -295,12 +292,18 @@ public final class FolderHistory {
             RelativePath path,
             Excerpt excerpt,
             Optional<Entry> found,
-            List<String> deleted,
+            List<RelativePath> deleted,
             long index) {
         List<Listing.ListedEntry> items = items(view, path, excerpt, found);
-        boolean isWhole = items.size() <= excerpt.limit() && deleted.size() < ENTRIES_MAX;
+        boolean isWhole = items.size() <= excerpt.limit()
+                && deleted.size() < ENTRIES_MAX
+                && deleted.stream().mapToLong(RelativePath::weight).sum() < Limits.LIST_WEIGHT_MAX;
         return new Listing(
-                path.toString(), index, items.subList(0, Math.min(excerpt.limit(), items.size())), deleted, isWhole);
+                path.toString(),
+                index,
+                items.subList(0, Math.min(excerpt.limit(), items.size())),
+                deleted.stream().map(RelativePath::toString).toList(),
+                isWhole);
     }
 
     /// At most one more than the limit.

@@ -1,6 +1,7 @@
 package dev.lockstep.history;
 
 import dev.lockstep.catalog.JournalLine;
+import dev.lockstep.model.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +33,7 @@ final class NewestLines {
         size++;
         weight += line.weight();
         while (size - commits.getFirst().lines.size() >= count
-                || weight - commits.getFirst().weight >= JournalLine.PAGE_WEIGHT_MAX) {
+                || weight - commits.getFirst().weight >= Limits.LIST_WEIGHT_MAX) {
             OneCommit oldest = commits.removeFirst();
             size -= oldest.lines.size();
             weight -= oldest.weight;

@@ -12,6 +12,9 @@ public final class Limits {
     /// Of a path that programs can use as a whole. Longer ones are replicated, too; then fewer changes fit together.
     public static final int PATH_BYTES_MAX = 4095;
 
+    /// Of the [RelativePath#weight] of the paths in one list, which ends early then: 10,000 usual paths have less.
+    public static final int LIST_WEIGHT_MAX = 12 << 20;
+
     /// Files up to this size travel in the log; the contents of larger ones travel beside it.
     public static final int INLINE_BYTES_MAX = 32 << 10;
     /// Of the contents in one proposal.

@@ -84,6 +84,15 @@ public record RelativePath(List<Name> names) implements Comparable<RelativePath>
         return Bytes.wrap(joined);
     }
 
+    /// About the bytes of heap that this path takes in an answer, as names and as text.
+    public int weight() {
+        int weight = 0;
+        for (Name name : names) {
+            weight += 64 + 4 * name.bytes().size();
+        }
+        return weight;
+    }
+
     private void requireBelowRoot() {
         if (isRoot()) {
             throw new IllegalStateException("the root has neither parent nor name");

@@ -3,6 +3,7 @@ package dev.lockstep.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.catalog.JournalLine;
+import dev.lockstep.model.RelativePath;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,17 @@ final class ChangesTest {
         assertThat(files).hasSize(299);
         assertThat(firstPage).isLessThan(200);
         assertThat(newest.lines()).isEqualTo(files.subList(299 - firstPage, 299));
+    }
+
+    @Test
+    void listOfDeletedDeepPathsEndsEarly() {
+        for (int i = 1; i <= 200; i++) {
+            edited.write("d/".repeat(1_000) + i, "text", i);
+            edited.delete("d/".repeat(1_000) + i, i);
+        }
+
+        assertThat(edited.catalog.<List<RelativePath>>read(view -> view.deletedBelow(RelativePath.ROOT, 10_000)))
+                .hasSizeBetween(100, 199);
     }
 
     @Test

@@ -25,7 +25,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.assertj.core.api.Assertions;
 
-/// A catalog in which files at the top were edited at given times.
+/// A catalog in which files were edited at given times.
 final class Edited {
     /// The node that proposes the next changes.
     NodeId node = new NodeId("node1");
