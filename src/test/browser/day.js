@@ -399,7 +399,6 @@ async function behindProxy() {
             await page.getByRole('link', { name: 'by proxy.bin' }).first().waitFor();
             await page.getByRole('link', { name: '50% #1?.txt' }).first().click();
             await page.getByText('first', { exact: true }).first().waitFor();
-            if (process.env.PICTURE) await page.screenshot({ path: process.env.PICTURE });
             assert.deepEqual(
                 page.loaded.filter(url => !url.startsWith(`http://${address}/shared/`)),
                 [],
