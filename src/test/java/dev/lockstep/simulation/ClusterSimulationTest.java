@@ -1,5 +1,7 @@
 package dev.lockstep.simulation;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.effort.Effort;
@@ -31,6 +33,18 @@ final class ClusterSimulationTest {
         Long one = Long.getLong("lockstep.seed");
         assertThat(Soak.run(one == null ? 1 : one, one == null ? COUNT : 1, Soak::script))
                 .isEmpty();
+    }
+
+    /// Also the programs of [EverydayPrograms], lock files, and nodes without leases.
+    @Test
+    void optionsTogetherTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, COUNT, Soak::withAnyOptions)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void programsSeeOnOtherNodesWhatTheySeeOnTheirOwn(Routine routine) throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 4, routine::write)).isEmpty();
     }
 
     /// In a third of the seeds machines lose power.

@@ -47,6 +47,7 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<Digest, Integer>> standing = new HashMap<>();
     /// Contents that were history somewhere.
     private final Set<Digest> historic = new HashSet<>();
+    private final Growth growth;
     private int lastNumber;
 
     /// A content that a program wrote.
@@ -69,6 +70,11 @@ final class Ledger {
 
     Ledger(Simulation simulation) {
         this.simulation = simulation;
+        this.growth = new Growth(simulation, digests);
+    }
+
+    Growth growth() {
+        return growth;
     }
 
     KnownDigests digests() {
@@ -90,6 +96,7 @@ final class Ledger {
                 damaged.remove(inode);
                 release(inode);
                 owe(machine, inode);
+                growth.writtenByProgram(inode);
             }
 
             // Before it was compared, a damaged file that a program has touched looks like any other edit, and so may

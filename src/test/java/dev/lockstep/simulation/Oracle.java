@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import java.util.function.Predicate;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -33,7 +34,7 @@ final class Oracle {
 
     private final Simulation simulation;
     private final Set<Digest> committed = new HashSet<>();
-    private final Set<Digest> kept = new HashSet<>();
+    private final Set<Digest> inFolders = new HashSet<>();
     /// Where something that is ignored has the place of something else.
     private final Set<SimulatedMachine> waiting = new HashSet<>();
 
@@ -82,16 +83,6 @@ final class Oracle {
     }
 
     private void collectKept(SimulatedMachine machine) {
-        for (String part : new String[] {"staged", "history"}) {
-            machine.disk()
-                    .there(machine.state(), RelativePath.of(part))
-                    .children
-                    .forEach((_, dentry) -> {
-                        if (dentry.inode.kind == Kind.FILE) {
-                            kept.add(simulation.ledger().digests().of(dentry.inode));
-                        }
-                    });
-        }
         collectKept(machine.folder());
         Inode takenOut = machine.disk().findOrNull(machine.disk().top(), SimulatedUser.TAKEN_OUT);
         if (takenOut != null) {
@@ -102,7 +93,7 @@ final class Oracle {
     private void collectKept(Inode directory) {
         eachFile(directory, RelativePath.ROOT, (_, inode) -> {
             if (inode.kind == Kind.FILE || inode.kind == Kind.SYMLINK) {
-                kept.add(simulation.ledger().digests().of(inode));
+                inFolders.add(simulation.ledger().digests().of(inode));
             }
         });
     }
@@ -241,7 +232,7 @@ final class Oracle {
                 .keySet()
                 .forEach(name -> {
                     String text = name.toString();
-                    if (StagedName.parse(name).isPresent() || text.contains(".part-") || text.endsWith(".at")) {
+                    if (StagedName.parse(name).isPresent() || text.contains(".part-") || text.startsWith("aside-")) {
                         simulation.violation("node " + machine.number() + " leaves in staged/: " + text);
                     }
                 });
@@ -250,12 +241,11 @@ final class Oracle {
     // --- all nodes ---
 
     private void requireNothingLost() {
+        Findable findable = new Findable(simulation, simulation.namedPaths());
+        Predicate<Ledger.Owed> isKept = owed -> inFolders.contains(owed.digest()) || findable.has(owed.digest(), owed.kind());
         for (Ledger.Owed owed : simulation.ledger().owed()) {
-            boolean isSymlink = owed.kind() == Kind.SYMLINK;
-            // Of two symlinks that are lock files one goes without a trace.
-            boolean isCommitted = committed.contains(owed.digest()) || (isSymlink && ScriptWriter.HAS_LOCKS);
-            boolean isGone = isCommitted && simulation.ledger().isDestroyedEverywhere(owed.digest());
-            if (!kept.contains(owed.digest()) && !(isSymlink && isCommitted) && !isGone) {
+            boolean isGone = committed.contains(owed.digest()) && simulation.ledger().isDestroyedEverywhere(owed.digest());
+            if (!isKept.test(owed) && !isGone) {
                 simulation.violation("lost: " + owed);
             }
         }
@@ -266,7 +256,7 @@ final class Oracle {
             }
         }
         for (Ledger.Owed owed : simulation.ledger().committedBeforeLoss()) {
-            if (owed.kind() == Kind.FILE && !kept.contains(owed.digest())) {
+            if (owed.kind() == Kind.FILE && !isKept.test(owed)) {
                 simulation.violation("lost with the power, though it was committed: " + owed);
             }
         }

@@ -40,6 +40,11 @@ record Script(Setting setting, List<Line> lines) {
                         .toList());
     }
 
+    /// The same on nodes that get no leases.
+    Script withoutLeases() {
+        return new Script(setting.withoutLeases(), lines);
+    }
+
     /// The same with disks that fail where a machine loses power.
     Script withFailingDisks() {
         return with(lines.stream()

@@ -12,9 +12,8 @@ import java.util.Random;
 /// Makes a script from a seed: programs on all machines that use few names, so that they meet, and troubles among
 /// them.
 final class ScriptWriter {
-    static final boolean HAS_LOCKS = Boolean.getBoolean("lockstep.locks");
-    private static final String[] NAMES =
-            HAS_LOCKS ? new String[] {".~lock.a#", ".#b", "~$c.doc", "d"} : new String[] {"a", "b", "c", "d"};
+    private static final String[] NAMES = {"a", "b", "c", "d"};
+    private static final String[] LOCK_NAMES = {".~lock.a#", ".#b", "~$c.doc", "d"};
     private static final String[] TARGETS = {"a", "b/a", "../outside", "/outside/a", "."};
     private static final int[] MODES = {0600, 0644, 0755, 0400};
     private static final long[] TICKS_NANOS = {1, 1, 1_000_000, 4_000_000, 10_000_000};
@@ -44,6 +43,7 @@ final class ScriptWriter {
     /// @param hasGathering    whether what stands at a path goes into a directory that takes its place, and back
     /// @param hasRules        whether what is ignored changes, in half of the seeds; the others are the same
     /// @param hasRescans      see [Setting]
+    /// @param hasLocks        whether most files are lock files
     record Options(
             boolean hasCoarseStamps,
             boolean hasLateWriters,
@@ -51,30 +51,34 @@ final class ScriptWriter {
             boolean hasPowerLosses,
             boolean hasGathering,
             boolean hasRules,
-            boolean hasRescans) {
+            boolean hasRescans, boolean hasLocks) {
         Options withHardLinks(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, areThere, hasPowerLosses, hasGathering, hasRules, hasRescans);
+                    hasCoarseStamps, hasLateWriters, areThere, hasPowerLosses, hasGathering, hasRules, hasRescans, hasLocks);
         }
 
         Options withPowerLosses(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, areThere, hasGathering, hasRules, hasRescans);
+                    hasCoarseStamps, hasLateWriters, hasHardLinks, areThere, hasGathering, hasRules, hasRescans, hasLocks);
         }
 
         Options withGathering(boolean isThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, isThere, hasRules, hasRescans);
+                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, isThere, hasRules, hasRescans, hasLocks);
         }
 
         Options withRules(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, areThere, hasRescans);
+                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, areThere, hasRescans, hasLocks);
+        }
+
+        Options withLocks(boolean areThere) {
+            return new Options(hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, hasRules, hasRescans, areThere);
         }
 
         Options withRescans(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, hasRules, areThere);
+                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, hasRules, areThere, hasLocks);
         }
     }
 
@@ -123,12 +127,6 @@ final class ScriptWriter {
         if (!writer.isCalm) {
             writer.troubles();
         }
-        // Killed in the moment in which it makes a directory, a node takes it for a program's: see
-        // docs/inside/simulation.md.
-        writer.lines.replaceAll(line ->
-                line.happening() instanceof Happening.Killed(int machine, int _) && machine != LoneWriter.MACHINE
-                        ? new Script.Line(line.atNanos(), new Happening.Killed(machine, 0))
-                        : line);
         return new Script(setting, writer.lines);
     }
 
@@ -349,7 +347,7 @@ final class ScriptWriter {
     }
 
     private Name name() {
-        return Name.of(NAMES[random.nextInt(names)]);
+        return Name.of((options.hasLocks() ? LOCK_NAMES : NAMES)[random.nextInt(names)]);
     }
 
     private RenameMode renameMode() {

@@ -1,5 +1,7 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.folder.FolderException;
+import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.RelativePath;
@@ -81,6 +83,7 @@ final class SimulatedFileHandle implements FileHandle {
             // A kill can end a write between two pages.
             append(source, source.remaining() / 2);
             append(source, source.remaining());
+            process.ledger().growth().appendedByNode(process.machine(), dentry.inode, (int) offset);
             return;
         }
         process.changes("write", path);
@@ -148,13 +151,16 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
-    public boolean hasOpenWriters() {
+    public boolean hasOpenWriters() throws FolderException {
         process.looks("lease", path);
+        if (!process.machine().hasLeases()) {
+            throw FolderException.of(Errno.PERMISSION, "lease", path);
+        }
         return dentry.inode.writers > 0;
     }
 
     @Override
-    public boolean holdsOffWriters() {
+    public boolean holdsOffWriters() throws FolderException {
         opened = dentry.inode.opened;
         return !hasOpenWriters();
     }
@@ -162,7 +168,7 @@ final class SimulatedFileHandle implements FileHandle {
     /// Here a program does not wait: it has opened the file, and perhaps closed it again.
     @Override
     public boolean isAwaited() {
-        return dentry.inode.opened != opened;
+        return process.machine().hasLeases() && dentry.inode.opened != opened;
     }
 
     @Override

@@ -28,7 +28,7 @@ final class SimulatedMachine implements InstantSource {
 
     private final Member member;
     private final int number;
-    private final boolean isWitness;
+    private final Setting setting;
     private final Simulation simulation;
     private final SimulatedDisk disk;
     private final SimulatedDisk.Inode folder;
@@ -51,7 +51,7 @@ final class SimulatedMachine implements InstantSource {
     SimulatedMachine(Member member, int number, Simulation simulation, Setting setting) {
         this.member = member;
         this.number = number;
-        this.isWitness = setting.hasWitness() && number == 3;
+        this.setting = setting;
         this.simulation = simulation;
         this.hintRandom = new Random(setting.seed() * 31 + number);
         this.powerRandom = new Random(setting.seed() * 31 + 20 + number);
@@ -80,7 +80,11 @@ final class SimulatedMachine implements InstantSource {
     }
 
     boolean isWitness() {
-        return isWitness;
+        return setting.hasWitness() && number == 3;
+    }
+
+    boolean hasLeases() {
+        return setting.hasLeases();
     }
 
     int number() {

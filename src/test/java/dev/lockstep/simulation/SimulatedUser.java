@@ -34,10 +34,12 @@ final class SimulatedUser {
     private final Simulation simulation;
     private final Map<Integer, Opened> open = new TreeMap<>();
     private final Deque<Armed> armed = new ArrayDeque<>();
+    private final List<UserStep.AppendInTurn> inTurn = new ArrayList<>();
 
     private static final class Opened {
         private final Dentry dentry;
         private int position;
+        private byte[] read = {};
 
         private Opened(Dentry dentry, int position) {
             this.dentry = dentry;
@@ -83,6 +85,9 @@ final class SimulatedUser {
 
     /// The node's process is about to do something on the disk.
     void actBetweenOperations() {
+        if (!inTurn.isEmpty()) {
+            machine.disk().byUser(() -> inTurn.removeIf(this::appendsInTurn));
+        }
         if (armed.isEmpty()) {
             return;
         }
@@ -125,6 +130,10 @@ final class SimulatedUser {
         switch (step) {
             case UserStep.Open(int slot, RelativePath path, UserStep.Opening opening) -> open(slot, path, opening);
             case UserStep.Write(int slot, int token, int copies) -> write(slot, token, copies);
+            case UserStep.Read(int slot) -> read(slot);
+            case UserStep.WriteBack(int slot, int token) -> writeBack(slot, token);
+            case UserStep.Export(RelativePath path, int token, int copies) -> export(path, text(token, copies));
+            case UserStep.AppendInTurn append -> inTurn.add(append);
             case UserStep.CutOff(int slot, int sizeBytes) -> cutOff(slot, sizeBytes);
             case UserStep.Sync(int slot) -> sync(slot);
             case UserStep.Close(int slot) -> close(slot);
@@ -184,6 +193,53 @@ final class SimulatedUser {
         System.arraycopy(text, 0, after, file.position, text.length);
         file.position += text.length;
         machine.disk().setBytes(file.dentry, after);
+    }
+
+    private void read(int slot) {
+        Opened file = open.get(slot);
+        if (file != null) {
+            file.read = file.dentry.inode.bytes;
+        }
+    }
+
+    private void writeBack(int slot, int token) {
+        Opened file = open.get(slot);
+        if (file != null && simulation.mayWrite(machine, file.dentry.inode)) {
+            byte[] written = joined(text(token, 1), file.read);
+            simulation.ledger().growth().rewrites(file.dentry.inode, file.read, written);
+            machine.disk().setBytes(file.dentry, written);
+        }
+    }
+
+    private void export(RelativePath path, byte[] more) throws FolderException {
+        Inode last = machine.disk().findOrNull(machine.folder(), path);
+        byte[] whole = last == null ? more : joined(last.bytes, more);
+        RelativePath part = path.parent().child(Name.of(path.name() + ".part"));
+        if (machine.disk().findOrNull(machine.folder(), part) == null) {
+            save(machine.folder(), part, whole);
+            machine.disk().rename(machine.folder(), part, machine.folder(), path, RenameMode.REPLACE);
+        }
+    }
+
+    private boolean appendsInTurn(UserStep.AppendInTurn step) {
+        Inode file = machine.disk().findOrNull(machine.folder(), step.path());
+        if ((file == null ? 0 : file.bytes.length) != step.sizeBytes()) {
+            return false;
+        }
+        byte[] chunk = text(step.token(), step.copies());
+        try {
+            save(machine.folder(), step.path(), file == null ? chunk : joined(file.bytes, chunk));
+        } catch (FolderException refused) {
+            throw new IllegalStateException(refused);
+        }
+        simulation.tell(machine, "user", "appends in turn to " + step.sizeBytes());
+        return true;
+    }
+
+    private static byte[] joined(byte[] first, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
     }
 
     static byte[] text(int token, int copies) {

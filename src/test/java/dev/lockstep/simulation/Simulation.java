@@ -1,5 +1,8 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.catalog.JournalLine;
+import java.util.HashSet;
+import java.util.Set;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -55,6 +58,8 @@ final class Simulation {
     private boolean isSound;
     private boolean hasRules;
     private @Nullable NoConflicts noConflicts;
+    private @Nullable RoutineOracle routine;
+    private final Set<RelativePath> namedPaths = new HashSet<>();
     private int stepsLeft = STEPS_MAX;
     private int deaths;
     private long hash = 17;
@@ -122,6 +127,7 @@ final class Simulation {
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
+        routine = RoutineOracle.of(script, this);
         machines.forEach(SimulatedMachine::start);
         soundnessChanged();
         follower.follow(script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
@@ -135,6 +141,9 @@ final class Simulation {
         if (violations.isEmpty()) {
             new Oracle(this).judge();
             follower.judge();
+            if (routine != null) {
+                routine.judge();
+            }
         }
     }
 
@@ -163,8 +172,10 @@ final class Simulation {
     private void awaitStillness() {
         long limitNanos = time.nowNanos() + STILL_WITHIN.toNanos();
         long stillSinceNanos = time.nowNanos();
+        // Without leases, files that were taken out of the folder are watched for a minute.
+        Duration stillFor = setting.hasLeases() ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
-        while (time.nowNanos() - stillSinceNanos < STILL_FOR.toNanos() && violations.isEmpty()) {
+        while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
             goOnUntil(time.nowNanos() + Duration.ofSeconds(1).toNanos());
             if (log.size() != size || !isRecovered()) {
                 size = log.size();
@@ -326,6 +337,11 @@ final class Simulation {
         return ledger;
     }
 
+    /// The paths in the journal, also of lines that nodes have dropped.
+    Set<RelativePath> namedPaths() {
+        return namedPaths;
+    }
+
     List<SimulatedMachine> machines() {
         return machines;
     }
@@ -365,6 +381,10 @@ final class Simulation {
             if (before == null) {
                 ledger.committed(logIndex);
                 follower.committed(catalog, logIndex);
+                for (JournalLine line : catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1))) {
+                    namedPaths.add(line.path());
+                    ledger.growth().committed(line);
+                }
             }
         }
         tell(machine, "applied", listener == null ? logIndex : logIndex + " " + text(logIndex));
@@ -408,6 +428,9 @@ final class Simulation {
 
     void operation(SimulatedMachine machine, String operation, RelativePath path) {
         mix(31L * operation.hashCode() + path.hashCode());
+        if (routine != null) {
+            routine.observe(machine);
+        }
         if (listener != null) {
             tell("  node " + machine.number() + " " + operation, path);
         }

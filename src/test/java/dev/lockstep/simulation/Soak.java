@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import java.util.SplittableRandom;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 ///
 ///     Soak FIRST COUNT        runs seeds and prints those that violate
 ///     Soak tell SEED          prints everything that happens in one run
+///     Soak routines FIRST COUNT, Soak routine SEED     the same two for each [Routine] in turn
 ///     Soak hash SEED          prints what tells one run from another
 ///     Soak shrink SEED        prints the shortest script that still violates
 ///
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// before programs gathered; with `-Dlockstep.oneWriter=true` the programs of one machine write alone; with
 /// `-Dlockstep.rescans=false` events alone tell of what changed; with `-Dlockstep.locks=true` most files are lock
 /// files. Each twentieth seed also has whole trees of files; with `-Dlockstep.trees=true` each has, with
-/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness.
+/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness. With `-Dlockstep.all=true`
+/// each seed draws its own options from all there are.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -38,7 +41,7 @@ final class Soak {
     private static final boolean HAS_RESCANS = Boolean.parseBoolean(System.getProperty("lockstep.rescans", "true"));
 
     static final ScriptWriter.Options OPTIONS =
-            new ScriptWriter.Options(true, true, true, HAS_POWER_LOSSES, HAS_GATHERING, HAS_RULES, HAS_RESCANS);
+            new ScriptWriter.Options(true, true, true, HAS_POWER_LOSSES, HAS_GATHERING, HAS_RULES, HAS_RESCANS, Boolean.getBoolean("lockstep.locks"));
 
     private static final boolean IS_OF_ONE_WRITER = Boolean.getBoolean("lockstep.oneWriter");
 
@@ -51,6 +54,8 @@ final class Soak {
         silence();
         switch (arguments[0]) {
             case "tell" -> tell(script(Long.parseLong(arguments[1])));
+            case "routines" -> run(Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Routine::script);
+            case "routine" -> tell(Routine.script(Long.parseLong(arguments[1])));
             case "hash" -> System.out.println(hash(Long.parseLong(arguments[1])));
             case "shrink" -> shrink(script(Long.parseLong(arguments[1])));
             default -> {
@@ -63,11 +68,30 @@ final class Soak {
     }
 
     static Script script(long seed) {
+        if (Boolean.getBoolean("lockstep.all")) {
+            return withAnyOptions(seed);
+        }
         if (IS_OF_ONE_WRITER) {
             return ScriptWriter.ofOneWriter(seed);
         }
         Script script = hasTrees(seed) ? ScriptWriter.withTrees(seed, OPTIONS) : ScriptWriter.write(seed, OPTIONS);
         return Boolean.getBoolean("lockstep.witness") ? script.withWitness() : script;
+    }
+
+    static Script withAnyOptions(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        if (random.nextInt(20) == 0) {
+            return random.nextInt(3) == 0 ? ScriptWriter.ofOneWriter(seed) : Routine.script(seed);
+        }
+        ScriptWriter.Options options = OPTIONS.withPowerLosses(random.nextBoolean())
+                .withRules(random.nextInt(4) == 0)
+                .withLocks(random.nextInt(8) == 0)
+                .withRescans(random.nextInt(10) > 0);
+        Script script = random.nextInt(50) == 0 ? ScriptWriter.withTrees(seed, options) : ScriptWriter.write(seed, options);
+        script = random.nextBoolean() ? EverydayPrograms.addedTo(script) : script;
+        script = random.nextInt(8) == 0 ? script.withFailingDisks() : script;
+        script = random.nextInt(8) == 0 ? script.withWitness() : script;
+        return random.nextInt(12) == 0 ? script.withoutLeases() : script;
     }
 
     private static boolean hasTrees(long seed) {

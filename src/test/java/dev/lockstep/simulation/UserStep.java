@@ -26,6 +26,18 @@ sealed interface UserStep {
     /// @param copies how often it is written in a row
     record Write(int slot, int token, int copies) implements UserStep {}
 
+    /// Reads the whole open file, for [WriteBack].
+    record Read(int slot) implements UserStep {}
+
+    /// Replaces the bytes of the open file by a new line and those that were read.
+    record WriteBack(int slot, int token) implements UserStep {}
+
+    /// Writes a longer copy of a file under another name, and renames it over the file.
+    record Export(RelativePath path, int token, int copies) implements UserStep {}
+
+    /// Waits until a file has a size, and appends to it at once, as a server does with the chunk of an upload.
+    record AppendInTurn(RelativePath path, int sizeBytes, int token, int copies) implements UserStep {}
+
     record CutOff(int slot, int sizeBytes) implements UserStep {}
 
     /// As `fsync`.

@@ -1,0 +1,68 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.OpenContent;
+import dev.lockstep.folder.Kind;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.RelativePath;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The contents that a person gets by name: through the code behind `log` and `restore`, from any node that has the
+/// bytes. Bytes that are merely somewhere in a state directory do not count.
+final class Findable {
+    private final Simulation simulation;
+    private final Set<Digest> named = new HashSet<>();
+    private final Iterator<RelativePath> unasked;
+
+    /// @param paths every path that the journal has ever named
+    Findable(Simulation simulation, Set<RelativePath> paths) {
+        this.simulation = simulation;
+        Set<RelativePath> all = new TreeSet<>(paths);
+        Oracle.eachFile(simulation.machines().getFirst().folder(), RelativePath.ROOT, (path, _) -> all.add(path));
+        this.unasked = all.iterator();
+    }
+
+    boolean has(Digest digest, Kind kind) {
+        while (!named.contains(digest) && unasked.hasNext()) {
+            addVersions(unasked.next());
+        }
+        return named.contains(digest) && (kind == Kind.SYMLINK || isOnAnyNode(digest));
+    }
+
+    private void addVersions(RelativePath path) {
+        for (SimulatedMachine machine : simulation.machines()) {
+            new Catalog(machine.catalogStore())
+                    .walk(view -> view.versions(path).records())
+                    .forEach(line -> line.state().map(HistoryRecord.State::content).ifPresent(this::add));
+        }
+    }
+
+    private void add(Content content) {
+        switch (content) {
+            case Content.File file -> named.add(file.digest());
+            case Content.Symlink link -> named.add(Digest.of(link.target()));
+            case Content.Directory() -> {}
+        }
+    }
+
+    private boolean isOnAnyNode(Digest digest) {
+        return simulation.machines().stream()
+                .map(SimulatedMachine::process)
+                .anyMatch(process -> process != null && holds(process.contents(), digest));
+    }
+
+    private boolean holds(ContentStore store, Digest digest) {
+        try (OpenContent open = store.open(digest)) {
+            return open != null && simulation.ledger().digests().of(open.first(open.sizeBytes())).equals(digest);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

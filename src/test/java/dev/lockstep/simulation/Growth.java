@@ -1,0 +1,70 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.catalog.JournalLine;
+import dev.lockstep.folder.Kind;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
+import dev.lockstep.simulation.SimulatedDisk.Inode;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// What holds for files that nodes continue in place: only a file that grew in place is continued, and no program
+/// overwrites an appended line that it has not read.
+final class Growth {
+    private final Simulation simulation;
+    private final KnownDigests digests;
+
+    /// The bytes of each file after the last append by a node.
+    private final Map<Inode, byte[]> appended = new HashMap<>();
+
+    /// Files that programs have written bytes to.
+    private final Set<Inode> written = new HashSet<>();
+
+    /// For each content, whether a program wrote it to a file that had other bytes before.
+    private final Map<Digest, Boolean> isInPlace = new HashMap<>();
+
+    /// By content that a program wrote, the appended content that it replaced unread.
+    private final Map<Digest, Digest> unseen = new HashMap<>();
+
+    Growth(Simulation simulation, KnownDigests digests) {
+        this.simulation = simulation;
+        this.digests = digests;
+    }
+
+    void writtenByProgram(Inode inode) {
+        if (inode.kind == Kind.FILE && inode.bytes.length > 0) {
+            boolean isFirst = written.add(inode) && inode.isMadeByUser && !appended.containsKey(inode);
+            isInPlace.merge(digests.of(inode), !isFirst, Boolean::logicalOr);
+        }
+    }
+
+    /// A node has written all that it wanted to append.
+    void appendedByNode(SimulatedMachine machine, Inode inode, int fromBytes) {
+        appended.put(inode, inode.bytes);
+        if (fromBytes > 0 && !isInPlace.getOrDefault(digests.of(inode), true)) {
+            simulation.violation("node " + machine.number() + " continues in place what was saved as a new file: "
+                    + Ledger.text(Bytes.wrap(inode.bytes)));
+        }
+    }
+
+    /// A program is about to replace the bytes of a file that it read earlier.
+    void rewrites(Inode inode, byte[] read, byte[] next) {
+        if (Arrays.equals(appended.get(inode), inode.bytes) && !Arrays.equals(read, inode.bytes)) {
+            unseen.put(digests.of(Bytes.wrap(next)), digests.of(inode));
+        }
+    }
+
+    void committed(JournalLine line) {
+        if (line.before().map(Entry::content).orElse(null) instanceof Content.File before
+                && line.after().map(Entry::content).orElse(null) instanceof Content.File after
+                && before.digest().equals(unseen.get(after.digest()))
+                && !line.entry().isConflictCopy()) {
+            simulation.violation("lost: an appended line that the next writer had not read, in " + line.path());
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.folder.RenameMode;
+import dev.lockstep.model.Name;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.simulation.UserStep.Opening;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/// What one kind of program does again and again. Each promises more than that nothing is lost: see [RoutineOracle].
+enum Routine {
+    /// The chunks of an upload land on the machines in turn.
+    TURNS("upload.part"),
+    /// One machine writes a log and rotates it.
+    ROTATION("app.log"),
+    /// One machine writes a dump slowly, night after night.
+    DUMP("shop.sql"),
+    /// One machine replaces a site by renames and carries its uploads over, while the others save uploads.
+    SWAP("app/uploads");
+
+    private static final long MILLI = 1_000_000;
+    private static final long BEGIN_NANOS = 700 * MILLI;
+
+    final RelativePath path;
+
+    Routine(String path) {
+        this.path = RelativePath.of(path);
+    }
+
+    /// Takes the routines in turn.
+    static Script script(long seed) {
+        return values()[(int) (seed % values().length)].write(seed);
+    }
+
+    Script write(long seed) {
+        Author author = new Author(new Random(seed * 0x9E3779B97F4A7C15L + 5), path);
+        switch (this) {
+            case TURNS -> author.turns();
+            case ROTATION -> author.rotation();
+            case DUMP -> author.dump();
+            case SWAP -> author.swap();
+        }
+        long tickNanos = author.random.nextBoolean() ? 1 : 4 * MILLI;
+        return new Script(new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true), author.lines);
+    }
+
+    private static final class Author {
+        private final Random random;
+        private final RelativePath path;
+        private final List<Script.Line> lines = new ArrayList<>();
+        private long nowNanos = BEGIN_NANOS;
+        private int lastToken;
+
+        private Author(Random random, RelativePath path) {
+            this.random = random;
+            this.path = path;
+        }
+
+        private void then(int machine, UserStep step) {
+            lines.add(new Script.Line(nowNanos, new Script.Happening.Acts(machine, step, 0)));
+        }
+
+        private void pause(int millisMin, int millisMax) {
+            nowNanos += random.nextLong(millisMin * MILLI, millisMax * MILLI);
+        }
+
+        /// Of a write that travels in the log, beside it, or is read in the background.
+        private int copies() {
+            return new int[] {1, 1, 1, 5_000, 5_000, 140_000}[random.nextInt(6)];
+        }
+
+        private void save(int machine, RelativePath file, Opening opening, int copies) {
+            then(machine, new UserStep.Open(++lastToken, file, opening));
+            then(machine, new UserStep.Write(lastToken, lastToken, copies));
+            then(machine, new UserStep.Close(lastToken));
+        }
+
+        private void turns() {
+            int copies = Math.min(copies(), 50_000);
+            for (int chunk = 0, chunks = 3 + random.nextInt(5); chunk < chunks; chunk++) {
+                int sizeBytes = chunk * copies * SimulatedUser.TOKEN_BYTES;
+                then(1 + chunk % 3, new UserStep.AppendInTurn(path, sizeBytes, ++lastToken, copies));
+            }
+            if (random.nextBoolean()) {
+                int machine = 1 + random.nextInt(3);
+                lines.add(new Script.Line(nowNanos, new Script.Happening.Killed(machine, 1 + random.nextInt(150))));
+            }
+            // A program that waits looks at the file whenever the node uses the disk, at the latest in a rescan.
+            pause(3_000, 4_000);
+            IntStream.rangeClosed(1, 3).forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));
+        }
+
+        private void rotation() {
+            boolean isKeptOpen = random.nextBoolean();
+            int kept = 1 + random.nextInt(3);
+            int firstCopies = copies();
+            save(1, path, Opening.APPEND, 1);
+            pause(500, 1_000);
+            for (int round = 0; round < 4; round++) {
+                int slot = ++lastToken;
+                then(1, new UserStep.Open(slot, path, Opening.APPEND));
+                for (int line = 0; line < 5; line++) {
+                    pause(100, 400);
+                    then(1, new UserStep.Write(slot, ++lastToken, line == 0 ? firstCopies : 1));
+                    if (!isKeptOpen) {
+                        then(1, new UserStep.Close(slot));
+                        then(1, new UserStep.Open(slot, path, Opening.APPEND));
+                    }
+                }
+                then(1, new UserStep.Close(slot));
+                for (int number = kept; number > 0; number--) {
+                    then(1, new UserStep.Rename(numbered(number - 1), numbered(number), RenameMode.REPLACE));
+                    nowNanos += random.nextBoolean() ? 0 : random.nextLong(MILLI);
+                }
+            }
+        }
+
+        private RelativePath numbered(int number) {
+            return number == 0 ? path : RelativePath.of(path + "." + number);
+        }
+
+        private void dump() {
+            int copies = Math.min(copies(), 50_000);
+            for (int night = 0; night < 3; night++) {
+                int slot = ++lastToken;
+                then(1, new UserStep.Open(slot, path, Opening.TRUNCATE));
+                for (int part = random.nextInt(4); part >= 0; part--) {
+                    pause(0, 1_500);
+                    then(1, new UserStep.Write(slot, ++lastToken, copies));
+                }
+                pause(0, 600);
+                then(1, new UserStep.Close(slot));
+                pause(2_000, 3_000);
+            }
+        }
+
+        private void swap() {
+            RelativePath site = path.parent();
+            RelativePath next = RelativePath.of("app.new");
+            RelativePath old = RelativePath.of("app.old");
+            then(1, new UserStep.MakeDirectories(path));
+            then(1, new UserStep.MakeDirectories(next));
+            save(1, site.child(Name.of("index")), Opening.TRUNCATE, 1);
+            save(1, next.child(Name.of("index")), Opening.TRUNCATE, copies());
+            pause(2_000, 3_000);
+            for (int upload = 0, swapAt = 5 + random.nextInt(10); upload < 25; upload++) {
+                save(2 + upload % 2, path.child(Name.of("u" + upload)), Opening.EXCLUSIVE, 5_000);
+                pause(0, 20);
+                if (upload == swapAt) {
+                    then(1, new UserStep.Rename(site, old, RenameMode.NO_REPLACE));
+                    then(1, new UserStep.Rename(next, site, RenameMode.NO_REPLACE));
+                    then(1, new UserStep.Rename(old.child(path.name()), path, RenameMode.NO_REPLACE));
+                    then(1, new UserStep.RemoveTree(old));
+                }
+            }
+        }
+    }
+}

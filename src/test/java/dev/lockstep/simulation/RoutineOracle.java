@@ -1,0 +1,166 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.simulation.SimulatedDisk.Inode;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the programs of a [Routine] see on the other machines must be what they would see on the first one.
+final class RoutineOracle {
+    /// A node's steps in one turn take no virtual time.
+    private static final long GAP_NANOS_MAX = 0;
+
+    private final Simulation simulation;
+    private final Routine routine;
+    private final Script script;
+    private final Map<SimulatedMachine, Follower> followers = new HashMap<>();
+
+    /// Follows a name, as `tail -F` does.
+    private static final class Follower {
+        private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
+        private @Nullable Inode file;
+        private int position;
+        private long missingSinceNanos = -1;
+    }
+
+    private RoutineOracle(Simulation simulation, Routine routine, Script script) {
+        this.simulation = simulation;
+        this.routine = routine;
+        this.script = script;
+    }
+
+    /// @return null if the script is of no routine
+    static @Nullable RoutineOracle of(Script script, Simulation simulation) {
+        Set<RelativePath> paths = steps(script)
+                .map(step -> switch (step) {
+                    case UserStep.AppendInTurn append -> append.path();
+                    case UserStep.Open open -> open.path();
+                    case UserStep.MakeDirectories make -> make.path();
+                    default -> RelativePath.ROOT;
+                })
+                .collect(Collectors.toSet());
+        return Arrays.stream(Routine.values())
+                .filter(routine -> paths.contains(routine.path))
+                .findFirst()
+                .map(routine -> new RoutineOracle(simulation, routine, script))
+                .orElse(null);
+    }
+
+    private static Stream<UserStep> steps(Script script) {
+        return script.lines().stream()
+                .map(Script.Line::happening)
+                .flatMap(one -> one instanceof Script.Happening.Acts acts ? Stream.of(acts.step()) : Stream.empty());
+    }
+
+    /// The node of a machine is about to use its disk.
+    void observe(SimulatedMachine machine) {
+        Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
+        Inode now = machine.disk().findOrNull(machine.folder(), routine.path);
+        long nowNanos = simulation.time().nowNanos();
+        if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos - follower.missingSinceNanos > GAP_NANOS_MAX) {
+            simulation.violation("node " + machine.number() + " lacks " + routine.path + " for a time");
+        }
+        if (now == null) {
+            boolean isGone = follower.file != null && follower.missingSinceNanos < 0;
+            follower.missingSinceNanos = isGone ? nowNanos : follower.missingSinceNanos;
+            return;
+        }
+        int from = now == follower.file && now.bytes.length >= follower.position ? follower.position : 0;
+        follower.shown.write(now.bytes, from, now.bytes.length - from);
+        follower.file = now;
+        follower.position = now.bytes.length;
+        follower.missingSinceNanos = -1;
+    }
+
+    void judge() {
+        new Catalog(simulation.machines().getFirst().catalogStore()).walk(view -> {
+            if (view.conflictCopyCount() > 0) {
+                simulation.violation("writers that took turns got conflict copies: " + view.conflictCopies(3));
+            }
+            switch (routine) {
+                case TURNS -> requireAllChunks(view);
+                case ROTATION -> requireEachLineOnce();
+                case DUMP -> requireWholeDump(view);
+                case SWAP -> requireOneSite(view);
+            }
+            return true;
+        });
+    }
+
+    private void requireAllChunks(Catalog.View view) {
+        long sizeBytes = steps(script)
+                .mapToLong(step -> step instanceof UserStep.AppendInTurn append ? append.copies() : 0)
+                .sum() * SimulatedUser.TOKEN_BYTES;
+        Content content = view.find(routine.path).map(Entry::content).orElse(null);
+        if (!(content instanceof Content.File file) || file.sizeBytes() != sizeBytes) {
+            simulation.violation("the upload of " + sizeBytes + " bytes ends as " + content);
+        }
+    }
+
+    private void requireEachLineOnce() {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        steps(script).forEach(step -> write(step, all));
+        for (SimulatedMachine machine : simulation.machines().subList(1, simulation.machines().size())) {
+            ByteArrayOutputStream shown = Objects.requireNonNull(followers.get(machine)).shown;
+            if (!Arrays.equals(shown.toByteArray(), all.toByteArray())) {
+                simulation.violation("a follower of the log on node " + machine.number() + " sees " + lines(shown) + ", not " + lines(all));
+            }
+        }
+    }
+
+    private static void write(UserStep step, ByteArrayOutputStream to) {
+        if (step instanceof UserStep.Write(int _, int token, int copies)) {
+            to.writeBytes(SimulatedUser.text(token, copies));
+        }
+    }
+
+    private static String lines(ByteArrayOutputStream text) {
+        List<String> lines = new ArrayList<>();
+        text.toString(StandardCharsets.US_ASCII).lines().map(line -> line.replaceFirst("^0+", "")).forEach(line -> {
+            if (lines.isEmpty() || !lines.getLast().equals(line)) {
+                lines.add(line);
+            }
+        });
+        return String.join(" ", lines);
+    }
+
+    private void requireWholeDump(Catalog.View view) {
+        List<ByteArrayOutputStream> nights = new ArrayList<>();
+        steps(script).forEach(step -> {
+            if (step instanceof UserStep.Open) {
+                nights.add(new ByteArrayOutputStream());
+            }
+            write(step, nights.getLast());
+        });
+        Bytes before = Bytes.wrap(nights.get(Math.max(0, nights.size() - 2)).toByteArray());
+        Optional<Content> restored = view.versions(routine.path).previous().flatMap(HistoryRecord::state).map(HistoryRecord.State::content);
+        if (!restored.equals(Optional.of(new Content.File(Digest.of(before), before.size())))) {
+            simulation.violation("restore gives " + restored + ", not the dump before, of " + before.size() + " bytes");
+        }
+    }
+
+    private void requireOneSite(Catalog.View view) {
+        List<Entry> top = view.children(EntryId.ROOT, 3);
+        if (top.size() != 1) {
+            simulation.violation("beside the site there is more: " + top.stream().map(Entry::name).toList());
+        }
+    }
+}
