@@ -21,6 +21,8 @@ const VERBS = {
     conflict: 'made the conflict copy',
     attributes: 'changed rights or time of',
     forgotten: 'stopped replicating',
+    dropped: 'was second to generate',
+    undone: 'undid a change to',
 };
 const KINDS = { created: 'Added', edited: 'Edited', moved: 'Moved', deleted: 'Deleted', conflict: 'Conflicts', attributes: 'Rights and times' };
 
@@ -173,7 +175,7 @@ function subject(group) {
 }
 
 const undoButton = group =>
-    group.newest.what === 'forgotten'
+    ['forgotten', 'dropped', 'undone'].includes(group.newest.what)
         ? nothing
         : ifWriting(html`<button aria-label="Undo: ${VERBS[group.newest.what]} ${group.tops[0].path}${group.tops.length > 1 ? ' and more' : ''}" ?disabled=${!hasMajority()} @click=${() => undo(group)}>Undo</button>`);
 

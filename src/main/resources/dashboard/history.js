@@ -136,7 +136,7 @@ function versions() {
                         <b>${line.time ? minute(Date.parse(line.time)) : '–'}</b
                         ><span
                             >${line.what} on
-                            ${line.node}${line.from ? html`<small>from ${name(line.from)}</small>` : nothing}</span
+                            ${line.node}${line.unfinished ? html`<small>while it was being written</small>` : nothing}${line.from ? html`<small>from ${name(line.from)}</small>` : nothing}</span
                         ><small class="n"
                             >${line.current ? 'current' : line.gone ? 'gone' : size(line.type ? line.size : null)}</small
                         ></a

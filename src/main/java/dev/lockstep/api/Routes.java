@@ -36,7 +36,7 @@ final class Routes {
     private static final String ENTRY = "path type size digest target mode modified owner group revision";
     private static final String HISTORY = """
             path index current unreached
-            revisions{revision what node time type size digest target mode modified from current heldBy gone}""";
+            revisions{revision what node time type size digest target mode modified from current heldBy gone unfinished}""";
     private static final String CHANGES = """
             index first error changes{index what path from type size digest mode revision node who time placed}""";
     private static final String FOUND = "index found{path type size time isDeleted node}";

@@ -151,7 +151,8 @@ public final class Catalog implements AutoCloseable {
             return entries;
         }
 
-        /// The history of the file or symlink at the path, and of those that were deleted there, newest first.
+        /// The history of the file or symlink at the path, of those that were deleted there, and of the losers
+        /// there, newest first.
         ///
         /// @param limit the number of records; omits those of the entries that were deleted first
         List<HistoryRecord> history(RelativePath path, int limit);
@@ -161,6 +162,14 @@ public final class Catalog implements AutoCloseable {
 
         /// The newest record of a file or symlink.
         Optional<HistoryRecord> latest(Entry live);
+
+        /// How the current content of a file was written.
+        default Provenance provenance(Entry live) {
+            return latest(live)
+                    .flatMap(HistoryRecord::state)
+                    .map(HistoryRecord.State::provenance)
+                    .orElse(Provenance.NONE);
+        }
 
         /// The record of the deletion or release of a file or symlink; empty once it is forgotten.
         Optional<HistoryRecord> end(EntryId id);
@@ -281,10 +290,11 @@ public final class Catalog implements AutoCloseable {
             return new Decided(result, known, Set.of(), List.of());
         }
         Draft draft = new Draft(records, summary);
+        HistoryRecord.Signature signature = new HistoryRecord.Signature(operation.node(), proposal.clockMillis());
         List<Outcome> outcomes = new ArrayList<>();
         for (Change change : proposal.changes()) {
             Revision now = new Revision(logIndex, outcomes.size());
-            draft.begin(now, new HistoryRecord.Signature(operation.node(), proposal.clockMillis()));
+            draft.begin(now, signature, change.first() instanceof Change.Put put ? put.marks() : Set.of());
             outcomes.add(Rules.decide(draft, operation.node(), now, change));
         }
         OrderedStore.Batch batch = new OrderedStore.Batch();
@@ -293,7 +303,7 @@ public final class Catalog implements AutoCloseable {
         Summary after = draft.write(logIndex, touched, batch, limits, oldest);
         Journal.Extent extent = journal.write(
                 logIndex,
-                new HistoryRecord.Signature(operation.node(), proposal.clockMillis()),
+                signature,
                 proposal.person(),
                 draft.differences(touched, batch),
                 records,

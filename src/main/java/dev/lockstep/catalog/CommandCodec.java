@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Encodes and decodes the commands in the log. docs/inside/log-format.md has the rules.
 ///
@@ -38,10 +40,19 @@ public final class CommandCodec {
     public static final int DEPTH_MAX = 2048;
 
     /// The newest format that this version reads.
-    public static final int FORMAT = 2;
+    public static final int FORMAT = 3;
 
     /// The first format in which a [Change.Expected] can name the last change of an entry.
     public static final int LAST_CHANGE = 2;
+
+    /// The first format with [Change.Mark], [Change.Finish] and [Change.Undone].
+    public static final int MARKS = 3;
+
+    /// The bit of a mark is its index here.
+    private static final List<Change.Mark> MARK_BITS =
+            List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
+
+    private static final int IS_UNDONE = 8;
 
     /// The first byte of every command, in all present and future formats: field 1, a varint. The format follows
     /// in one byte.
@@ -72,14 +83,22 @@ public final class CommandCodec {
     }
 
     private static int formatFor(Command command) {
-        boolean namesLastChange = command instanceof Command.Propose(Proposal proposal)
-                && proposal.changes().stream().anyMatch(CommandCodec::namesLastChange);
-        return namesLastChange ? LAST_CHANGE : 1;
+        List<Change> changes = command instanceof Command.Propose(Proposal proposal) ? proposal.changes() : List.of();
+        return changes.stream().mapToInt(CommandCodec::formatFor).max().orElse(1);
     }
 
-    private static boolean namesLastChange(Change change) {
-        return change instanceof Change.Conditional(List<Change.Expected> expected, var _)
-                && expected.stream().anyMatch(one -> one.changed().isPresent());
+    private static int formatFor(Change change) {
+        return switch (change) {
+            case Change.Put put -> put.marks().isEmpty() ? 1 : MARKS;
+            case Change.Finish _, Change.Undone _ -> MARKS;
+            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) ->
+                changes.stream()
+                        .mapToInt(CommandCodec::formatFor)
+                        .reduce(
+                                expected.stream().anyMatch(one -> one.changed().isPresent()) ? LAST_CHANGE : 1,
+                                Math::max);
+            case Change.Move _, Change.Delete _, Change.Release _, Change.SetAttributes _ -> 1;
+        };
     }
 
     /// The format that the bytes declare, 1 to 127; 0 if they are not a command of any format.
@@ -170,6 +189,15 @@ public final class CommandCodec {
         Wire.Change.Builder message = Wire.Change.newBuilder();
         switch (change) {
             case Change.Put put -> message.setPut(put(put, carried));
+            case Change.Undone(Place place, Content content, Attributes attributes) ->
+                message.setPut(
+                        put(new Change.Put(place, Optional.empty(), Revision.NONE, content, attributes), carried)
+                                .toBuilder()
+                                .setMarks(IS_UNDONE));
+            case Change.Finish(EntryId entry, Revision revision) ->
+                message.setSetAttributes(Wire.SetAttributes.newBuilder()
+                        .setEntry(entry.value())
+                        .setFinished(write(revision).toByteString()));
             case Change.Move(List<Change.Relocation> relocations) -> message.setMove(move(relocations));
             case Change.Delete(EntryId entry, Revision base, Place place) ->
                 message.setDelete(Wire.Delete.newBuilder()
@@ -203,14 +231,19 @@ public final class CommandCodec {
 
     private static Change change(Wire.Change change, Carried carried, int format) {
         return switch (change.getKindCase()) {
-            case PUT -> put(change.getPut(), carried);
+            case PUT -> put(change.getPut(), carried, format);
             case MOVE -> move(change.getMove());
             case DELETE -> {
                 Wire.Delete delete = change.getDelete();
                 yield new Change.Delete(
                         new EntryId(delete.getEntry()), read(delete.getBase()), read(delete.getPlace()));
             }
-            case SET_ATTRIBUTES -> setAttributes(change.getSetAttributes());
+            case SET_ATTRIBUTES ->
+                format >= MARKS && change.getSetAttributes().hasFinished()
+                        ? new Change.Finish(
+                                new EntryId(change.getSetAttributes().getEntry()),
+                                revision(change.getSetAttributes().getFinished()))
+                        : setAttributes(change.getSetAttributes());
             case RELEASE -> release(change.getRelease());
             case CONDITIONAL ->
                 new Change.Conditional(
@@ -239,8 +272,7 @@ public final class CommandCodec {
                 expected.hasEntry() ? Optional.of(new EntryId(expected.getEntry())) : Optional.empty(),
                 read(expected.getRevision()),
                 format >= LAST_CHANGE && expected.hasChanged()
-                        ? Optional.of(
-                                read(Messages.decode(Wire.Revision.parser(), Messages.copy(expected.getChanged()))))
+                        ? Optional.of(revision(expected.getChanged()))
                         : Optional.empty());
     }
 
@@ -251,19 +283,37 @@ public final class CommandCodec {
                 .setContent(write(put.content(), carried))
                 .setAttributes(write(put.attributes()));
         put.entry().ifPresent(entry -> message.setEntry(entry.value()));
+        message.setMarks(put.marks().stream().mapToInt(CommandCodec::bit).sum());
         return message.build();
     }
 
-    private static Change put(Wire.Put put, Carried carried) {
+    private static Change put(Wire.Put put, Carried carried, int format) {
         if (!put.hasAttributes()) {
             throw new IllegalArgumentException("content without attributes");
+        }
+        int bits = format >= MARKS ? put.getMarks() : 0;
+        if ((bits & IS_UNDONE) != 0) {
+            return new Change.Undone(read(put.getPlace()), read(put.getContent(), carried), read(put.getAttributes()));
         }
         return new Change.Put(
                 read(put.getPlace()),
                 put.hasEntry() ? Optional.of(new EntryId(put.getEntry())) : Optional.empty(),
                 read(put.getBase()),
                 read(put.getContent(), carried),
-                read(put.getAttributes()));
+                read(put.getAttributes()),
+                bits == 0
+                        ? Set.of()
+                        : MARK_BITS.stream()
+                                .filter(mark -> (bits & bit(mark)) != 0)
+                                .collect(Collectors.toSet()));
+    }
+
+    private static int bit(Change.Mark mark) {
+        return 1 << MARK_BITS.indexOf(mark);
+    }
+
+    private static Revision revision(ByteString field) {
+        return read(Messages.decode(Wire.Revision.parser(), Messages.copy(field)));
     }
 
     private static Wire.Move move(List<Change.Relocation> relocations) {

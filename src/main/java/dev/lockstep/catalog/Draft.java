@@ -1,6 +1,7 @@
 package dev.lockstep.catalog;
 
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
@@ -37,7 +38,9 @@ final class Draft implements Tree {
     private NavigableMap<Slot, Optional<EntryId>> links = new TreeMap<>();
     private List<Applied.Superseded> superseded = new ArrayList<>();
     private List<HistoryStep> steps = new ArrayList<>();
+    private final List<EntryId> finished = new ArrayList<>();
     private Revision now = Revision.NONE;
+    private Set<Change.Mark> marks = Set.of();
     private HistoryRecord.@Nullable Signature by;
     private EntryId nextId;
 
@@ -49,8 +52,9 @@ final class Draft implements Tree {
         nextId = before.nextId();
     }
 
-    /// Sets the revision and signature of the following changes.
-    void begin(Revision revision, HistoryRecord.Signature signature) {
+    /// Sets revision, signature and marks of the following changes.
+    void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
+        marks = itsMarks;
         now = revision;
         by = signature;
     }
@@ -124,6 +128,20 @@ final class Draft implements Tree {
     }
 
     @Override
+    public void drop(Entry version, RelativePath path, HistoryRecord.What what) {
+        if (what == HistoryRecord.What.DROPPED) {
+            noteSuperseded(version, null);
+        }
+        steps.add(new HistoryStep(
+                version.id(), what, now, Objects.requireNonNull(by), version, Optional.of(path), Optional.of(marks)));
+    }
+
+    @Override
+    public void finish(EntryId id) {
+        finished.add(id);
+    }
+
+    @Override
     public boolean attempt(BooleanSupplier attempt) {
         NavigableMap<EntryId, Optional<Entry>> entriesBefore = new TreeMap<>(entries);
         NavigableMap<Slot, Optional<EntryId>> linksBefore = new TreeMap<>(links);
@@ -189,7 +207,7 @@ final class Draft implements Tree {
             Bytes key = Keys.child(link.getKey());
             link.getValue().ifPresentOrElse(id -> batch.put(key, Keys.value(id)), () -> batch.delete(key));
         }
-        long history = new History(stored, limits, oldest, before).write(steps, batch);
+        long history = new History(stored, limits, oldest, before).write(finished, steps, batch);
         return tally.summary(logIndex, nextId, history, before.journal());
     }
 
@@ -221,7 +239,18 @@ final class Draft implements Tree {
                             .getOrDefault(Keys.entry(id), Optional.empty())
                             .orElse(null)));
         }
+        // Last, because [Past] counts the lines of a commit without them.
+        steps.stream().filter(step -> step.what().isLoser()).map(Draft::loss).forEach(differences::add);
         return differences;
+    }
+
+    private static Journal.Difference loss(HistoryStep step) {
+        return new Journal.Difference(
+                JournalLine.What.valueOf(step.what().name()),
+                step.path().orElseThrow(),
+                null,
+                RecordCodec.encode(Objects.requireNonNull(step.before())),
+                null);
     }
 
     /// @param directories the known paths of directories; this method adds to them
@@ -254,7 +283,9 @@ final class Draft implements Tree {
         }
         Optional<RelativePath> path =
                 old == null || what.get() == HistoryRecord.What.EDITED ? Optional.empty() : path(old);
-        steps.add(new HistoryStep(any.id(), what.get(), now, by, old, path));
+        boolean isNewContent = old == null || !old.content().equals(any.content());
+        steps.add(new HistoryStep(
+                any.id(), what.get(), now, by, old, path, isNewContent ? Optional.of(marks) : Optional.empty()));
     }
 
     /// @return empty if the path is too long for the history, or an unfinished move has created a cycle of

@@ -7,6 +7,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,12 @@ final class History {
 
     /// Adds the steps of one commit, in their order.
     ///
+    /// @param finished entries whose content before this commit is whole
     /// @return the new number of superseded records
-    long write(List<HistoryStep> steps, OrderedStore.Batch batch) {
+    long write(List<EntryId> finished, List<HistoryStep> steps, OrderedStore.Batch batch) {
+        for (EntryId id : finished) {
+            Optional.ofNullable(latest(id)).ifPresent(latest -> put(id, latest.finished()));
+        }
         steps.forEach(this::take);
         boundTotal();
         records.writeTo(batch);
@@ -47,6 +52,10 @@ final class History {
     }
 
     private void take(HistoryStep step) {
+        if (step.what().isLoser()) {
+            rememberLoser(step);
+            return;
+        }
         HistoryCodec.@Nullable Latest before = latest(step.entry());
         boolean isSameChange = before != null && before.revision().equals(step.now());
         int superseded = before == null ? 0 : before.superseded();
@@ -61,9 +70,13 @@ final class History {
         }
         // If one change moves the entry twice, its old path is the one before the change.
         Optional<RelativePath> path = before != null && isSameChange ? before.path() : step.path();
-        put(step.entry(), new HistoryCodec.Latest(step.now(), step.what(), step.by(), path, superseded));
+        Provenance held = before == null ? Provenance.NONE : before.provenance();
+        Optional<Revision> replaced = Optional.ofNullable(step.before()).map(Entry::revision);
+        Provenance provenance =
+                step.marks().map(marks -> held.next(replaced, marks)).orElse(held);
+        put(step.entry(), new HistoryCodec.Latest(step.now(), step.what(), step.by(), path, superseded, provenance));
         if (superseded > limits.perEntryMax()) {
-            forgetFirst(Keys.firstHistory(step.entry()), Keys.afterHistory(step.entry()));
+            forgetOne(step.entry(), held.isUnfinished());
         }
     }
 
@@ -84,14 +97,31 @@ final class History {
                 new HistoryRecord.Superseded(step.now(), step.by().clockMillis());
         add(new HistoryRecord(
                 step.entry(), step.now(), step.what(), step.by(), Optional.empty(), step.path(), Optional.of(end)));
-        records.put(Keys.deleted(path, step.now(), step.entry()), Bytes.EMPTY);
         if (step.what() == HistoryRecord.What.RELEASED) {
             records.put(Keys.released(step.entry()), Bytes.EMPTY);
         }
-        List<Bytes> deleted = new ArrayList<>();
-        records.scan(Keys.firstDeleted(path), Keys.afterDeleted(path), (key, _) -> deleted.add(key));
-        for (int i = 0; i < deleted.size() - limits.perPathMax(); i++) {
-            forgetEntry(Keys.id(deleted.get(i)));
+        list(Keys.DELETED, path, step);
+    }
+
+    private void rememberLoser(HistoryStep step) {
+        RelativePath path = step.path().orElseThrow();
+        if (path.toBytes().size() <= HistoryLimits.PATH_BYTES_MAX) {
+            Provenance provenance =
+                    Provenance.NONE.next(Optional.empty(), step.marks().orElseThrow());
+            HistoryCodec.Latest latest =
+                    new HistoryCodec.Latest(step.now(), step.what(), step.by(), step.path(), 0, provenance);
+            supersede(Objects.requireNonNull(step.before()), latest, step);
+            list(Keys.LOSER, path, step);
+        }
+    }
+
+    /// Lists an entry under a path, and forgets the oldest ones there beyond the limit.
+    private void list(byte kind, RelativePath path, HistoryStep step) {
+        records.put(Keys.atPath(kind, path, step.now(), step.entry()), Bytes.EMPTY);
+        List<Bytes> listed = new ArrayList<>();
+        records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(key));
+        for (int i = 0; i < listed.size() - limits.perPathMax(); i++) {
+            forgetEntry(Keys.id(listed.get(i)));
         }
     }
 
@@ -125,22 +155,29 @@ final class History {
         keys.forEach(key -> forget(key, required(records.get(key))));
     }
 
-    private void forgetFirst(Bytes from, Bytes to) {
-        Bytes[] first = {Bytes.EMPTY};
-        records.scan(from, to, (key, _) -> {
-            first[0] = key;
-            return false;
-        });
-        forget(first[0], required(records.get(first[0])));
+    /// Forgets the oldest record of an entry. A slow writer's parts push out each other, not the whole versions.
+    ///
+    /// @param isUnfinished whether the newest superseded record is
+    private void forgetOne(EntryId id, boolean isUnfinished) {
+        List<Bytes> keys = new ArrayList<>();
+        records.scan(
+                Keys.firstHistory(id),
+                Keys.afterHistory(id),
+                (key, stored) -> keys.add(key)
+                        && isUnfinished
+                        && !HistoryCodec.history(key, stored).isUnfinished());
+        Bytes key = keys.size() > limits.perEntryMax() ? keys.getFirst() : keys.getLast();
+        forget(key, required(records.get(key)));
     }
 
     private void forget(Bytes key, Bytes stored) {
         HistoryRecord line = HistoryCodec.history(key, stored);
         records.delete(key);
         records.delete(Keys.superseded(line.superseded().orElseThrow().by(), line.entry(), line.revision()));
-        if (line.what().isEnd()) {
+        if (line.what().isEnd() || line.what().isLoser()) {
+            byte kind = line.what().isLoser() ? Keys.LOSER : Keys.DELETED;
             records.delete(Keys.released(line.entry()));
-            line.path().ifPresent(path -> records.delete(Keys.deleted(path, line.revision(), line.entry())));
+            line.path().ifPresent(path -> records.delete(Keys.atPath(kind, path, line.revision(), line.entry())));
         }
         count--;
         HistoryCodec.@Nullable Latest latest = latest(line.entry());

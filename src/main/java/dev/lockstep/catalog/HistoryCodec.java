@@ -25,20 +25,25 @@ final class HistoryCodec {
             HistoryRecord.What what,
             HistoryRecord.Signature by,
             Optional<RelativePath> path,
-            int superseded) {
+            int superseded,
+            Provenance provenance) {
         Latest withSuperseded(int count) {
-            return new Latest(revision, what, by, path, count);
+            return new Latest(revision, what, by, path, count, provenance);
+        }
+
+        Latest finished() {
+            return new Latest(revision, what, by, path, superseded, provenance.finished());
         }
 
         /// The history record of the entry's current state.
         HistoryRecord record(Entry entry, Optional<HistoryRecord.Superseded> by) {
-            HistoryRecord.State state = new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision());
+            HistoryRecord.State state = HistoryRecord.State.of(entry, provenance);
             return new HistoryRecord(entry.id(), revision, what, this.by, Optional.of(state), path, by);
         }
     }
 
     static Bytes encode(Latest latest) {
-        return Messages.encode(begin(latest.what(), latest.by(), latest.path())
+        return Messages.encode(begin(latest.what(), latest.by(), latest.path(), latest.provenance())
                 .setRevision(write(latest.revision()))
                 .setSupersededRecords(latest.superseded())
                 .build());
@@ -52,12 +57,17 @@ final class HistoryCodec {
                         what(history),
                         by(history),
                         path(history),
-                        history.getSupersededRecords()));
+                        history.getSupersededRecords(),
+                        provenance(history)));
     }
 
     /// Omits the entry and the revision, which are in the key.
     static Bytes encode(HistoryRecord line) {
-        Wire.History.Builder message = begin(line.what(), line.by(), line.path());
+        Wire.History.Builder message = begin(
+                line.what(),
+                line.by(),
+                line.path(),
+                line.state().map(HistoryRecord.State::provenance).orElse(Provenance.NONE));
         line.state()
                 .ifPresent(state -> message.setContent(write(state.content(), Carried.nothing()))
                         .setAttributes(write(state.attributes()))
@@ -87,12 +97,20 @@ final class HistoryCodec {
     }
 
     private static Wire.History.Builder begin(
-            HistoryRecord.What what, HistoryRecord.Signature by, Optional<RelativePath> path) {
-        return Wire.History.newBuilder()
+            HistoryRecord.What what, HistoryRecord.Signature by, Optional<RelativePath> path, Provenance provenance) {
+        Wire.History.Builder message = Wire.History.newBuilder();
+        provenance.grownSince().ifPresent(since -> message.setGrownSince(write(since)));
+        return message.setIsUnfinished(provenance.isUnfinished())
                 .setWhat(Wire.History.What.valueOf(what.name()))
                 .setNode(by.node().value())
                 .setClockMillis(by.clockMillis())
                 .setPath(Messages.share(path.map(RelativePath::toBytes).orElse(Bytes.EMPTY)));
+    }
+
+    private static Provenance provenance(Wire.History history) {
+        return new Provenance(
+                history.hasGrownSince() ? Optional.of(read(history.getGrownSince())) : Optional.empty(),
+                history.getIsUnfinished());
     }
 
     private static HistoryRecord.What what(Wire.History history) {
@@ -114,7 +132,8 @@ final class HistoryCodec {
                 ? Optional.of(new HistoryRecord.State(
                         read(history.getContent(), Carried.nothing()),
                         read(history.getAttributes()),
-                        read(history.getContentRevision())))
+                        read(history.getContentRevision()),
+                        provenance(history)))
                 : Optional.empty();
     }
 }

@@ -25,17 +25,19 @@ record HistoryReader(OrderedStore.Records records) {
             current(live).ifPresent(lines::add);
             addSuperseded(live.id(), lines);
         }
-        for (EntryId id : deleted(path).reversed()) {
+        for (EntryId id : listed(Keys.DELETED, path).reversed()) {
             if (lines.size() < limit) {
                 addSuperseded(id, lines);
             }
         }
+        listed(Keys.LOSER, path).forEach(id -> addSuperseded(id, lines));
         lines.sort(NEWEST_FIRST);
         return lines.subList(0, Math.min(limit, lines.size()));
     }
 
     Optional<HistoryRecord> at(RelativePath path, @Nullable Entry live, Revision revision) {
-        List<EntryId> entries = deleted(path);
+        List<EntryId> entries = listed(Keys.DELETED, path);
+        entries.addAll(listed(Keys.LOSER, path));
         if (live != null) {
             Optional<HistoryRecord> current =
                     current(live).filter(line -> line.revision().equals(revision));
@@ -65,11 +67,11 @@ record HistoryReader(OrderedStore.Records records) {
         return lines.stream().filter(line -> line.what().isEnd()).findFirst();
     }
 
-    /// The entries that were deleted or released at the path, in this order.
-    private List<EntryId> deleted(RelativePath path) {
-        List<EntryId> deleted = new ArrayList<>();
-        records.scan(Keys.firstDeleted(path), Keys.afterDeleted(path), (key, _) -> deleted.add(Keys.id(key)));
-        return deleted;
+    /// The entries that were deleted or released at the path, or the losers there, oldest first.
+    private List<EntryId> listed(byte kind, RelativePath path) {
+        List<EntryId> listed = new ArrayList<>();
+        records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(Keys.id(key)));
+        return listed;
     }
 
     void addSuperseded(EntryId id, List<HistoryRecord> lines) {
@@ -128,9 +130,9 @@ record HistoryReader(OrderedStore.Records records) {
 
     boolean isLastDeleted(HistoryRecord end) {
         RelativePath path = end.path().orElseThrow();
-        Bytes own = Keys.deleted(path, end.revision(), end.entry());
+        Bytes own = Keys.atPath(Keys.DELETED, path, end.revision(), end.entry());
         boolean[] isLast = {true};
-        records.scan(own, Keys.afterDeleted(path), (key, _) -> {
+        records.scan(own, Keys.afterAtPath(Keys.DELETED, path), (key, _) -> {
             isLast[0] = key.equals(own);
             return isLast[0];
         });

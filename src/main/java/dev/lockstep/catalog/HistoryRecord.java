@@ -2,6 +2,7 @@ package dev.lockstep.catalog;
 
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
@@ -14,7 +15,8 @@ import java.util.Optional;
 /// @param revision the commit
 /// @param by the proposer and the time
 /// @param state the state after the commit, with the last attributes before the next one; empty for a deletion
-/// @param path the old path of a moved entry, or the last path of a deleted one; otherwise empty. Also empty if
+/// @param path the old path of a moved entry, the last path of a deleted one, the path of a loser; otherwise empty.
+/// Also empty if
 ///     it is longer than [HistoryLimits#PATH_BYTES_MAX]
 /// @param superseded the next commit; empty for the current revision of an existing entry
 public record HistoryRecord(
@@ -35,7 +37,16 @@ public record HistoryRecord(
         CONFLICT_COPY,
         DELETED,
         /// The entry became ignored. It left the catalog, but the nodes keep their files.
-        RELEASED;
+        RELEASED,
+        /// A generated file lost a conflict. No entry ever held this version.
+        DROPPED,
+        /// A node that takes no changes has undone this version. No entry ever held it.
+        UNDONE;
+
+        /// Whether the version is in the history only.
+        public boolean isLoser() {
+            return this == DROPPED || this == UNDONE;
+        }
 
         /// Whether the entry left the catalog.
         public boolean isEnd() {
@@ -49,11 +60,20 @@ public record HistoryRecord(
     public record Signature(NodeId node, long clockMillis) {}
 
     /// @param contentRevision the commit that created the content; a move keeps it
-    public record State(Content content, Attributes attributes, Revision contentRevision) {}
+    public record State(Content content, Attributes attributes, Revision contentRevision, Provenance provenance) {
+        static State of(Entry entry, Provenance provenance) {
+            return new State(entry.content(), entry.attributes(), entry.revision(), provenance);
+        }
+    }
 
     /// @param by the commit that superseded the record; for a deletion, the deletion itself
     /// @param clockMillis as in [Signature]
     public record Superseded(Revision by, long clockMillis) {}
+
+    /// See [Provenance#isUnfinished].
+    public boolean isUnfinished() {
+        return state.filter(one -> one.provenance().isUnfinished()).isPresent();
+    }
 
     public boolean isCurrent() {
         return superseded.isEmpty();

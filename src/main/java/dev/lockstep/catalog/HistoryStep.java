@@ -1,23 +1,27 @@
 package dev.lockstep.catalog;
 
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The effect of one change on one file or symlink.
 ///
-/// @param before the entry before the change; null if the change created it
+/// @param before the entry before the change; null if the change created it. For a loser, its version
 /// @param path the path before the change; empty for new entries and edits
+/// @param marks of a new content; empty if the change keeps the content
 record HistoryStep(
         EntryId entry,
         HistoryRecord.What what,
         Revision now,
         HistoryRecord.Signature by,
         @Nullable Entry before,
-        Optional<RelativePath> path) {
+        Optional<RelativePath> path,
+        Optional<Set<Change.Mark>> marks) {
     /// @param after the entry after the change; null if the change removed it
     /// @param end the result if `after` is null
     /// @return empty if history does not record the change: for directories, or if only attributes changed

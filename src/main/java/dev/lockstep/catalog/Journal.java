@@ -156,7 +156,8 @@ final class Journal {
         records.scan(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
             Wire.JournalLine line =
                     RecordCodec.stored("line of the journal", Wire.JournalLine.parser(), stored, same -> same);
-            if (line.getAfter().isEmpty() || !line.getFrom().isEmpty()) {
+            if (!JournalLine.What.valueOf(line.getWhat().name()).isLoser()
+                    && (line.getAfter().isEmpty() || !line.getFrom().isEmpty())) {
                 action.accept(RecordCodec.entry(Messages.copy(line.getBefore())), Keys.journalIndex(key));
             }
             return true;

@@ -35,12 +35,21 @@ public record JournalLine(
         CONFLICT,
         DELETED,
         /// The entry became ignored. It left the catalog, but the nodes keep their files.
-        FORGOTTEN
+        FORGOTTEN,
+        /// See [HistoryRecord.What#DROPPED].
+        DROPPED,
+        /// See [HistoryRecord.What#UNDONE].
+        UNDONE;
+
+        /// Whether no entry changed: the line only names a version, in `before`.
+        public boolean isLoser() {
+            return this == DROPPED || this == UNDONE;
+        }
     }
 
     /// The person behind the change: who asked for it, or else the owner of a file that was written in a folder.
     public Optional<String> who() {
-        boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT;
+        boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT || what.isLoser();
         return Optional.of(person.isEmpty() && isWritten ? entry().attributes().owner() : person)
                 .filter(name -> !name.isEmpty());
     }

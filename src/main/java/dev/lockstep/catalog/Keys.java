@@ -38,6 +38,9 @@ final class Keys {
     /// Superseded records in the order in which they were superseded.
     static final byte SUPERSEDED = 't';
 
+    /// Dropped and undone versions by their path.
+    static final byte LOSER = 'u';
+
     private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
 
     private Keys() {}
@@ -178,36 +181,37 @@ final class Keys {
         return Bytes.wrap(put(key, revision).array());
     }
 
-    static Bytes deleted(RelativePath path, Revision at, EntryId id) {
-        Bytes first = firstDeleted(path);
+    /// @param kind [#DELETED] or [#LOSER]
+    static Bytes atPath(byte kind, RelativePath path, Revision at, EntryId id) {
+        Bytes first = firstAtPath(kind, path);
         ByteBuffer key = ByteBuffer.allocate(first.size() + REVISION_BYTES + Long.BYTES);
         put(key.put(first.unsafeArray()), at).putLong(id.value());
         return Bytes.wrap(key.array());
     }
 
-    /// The start of the range of entries deleted at a path. Names have no zero byte, so other paths are outside
+    /// The start of the range of [#atPath]. Names have no zero byte, so other paths are outside
     /// the range.
-    static Bytes firstDeleted(RelativePath path) {
-        return deletedFrom(path, (byte) 0);
+    static Bytes firstAtPath(byte kind, RelativePath path) {
+        return ofPath(kind, path, (byte) 0);
     }
 
-    static Bytes afterDeleted(RelativePath path) {
-        return deletedFrom(path, (byte) 1);
+    static Bytes afterAtPath(byte kind, RelativePath path) {
+        return ofPath(kind, path, (byte) 1);
     }
 
     /// The start of the range of entries deleted below a directory.
     static Bytes firstDeletedBelow(RelativePath directory) {
-        return directory.isRoot() ? first(DELETED) : deletedFrom(directory, (byte) '/');
+        return directory.isRoot() ? first(DELETED) : ofPath(DELETED, directory, (byte) '/');
     }
 
     static Bytes afterDeletedBelow(RelativePath directory) {
-        return directory.isRoot() ? after(DELETED) : deletedFrom(directory, (byte) ('/' + 1));
+        return directory.isRoot() ? after(DELETED) : ofPath(DELETED, directory, (byte) ('/' + 1));
     }
 
-    private static Bytes deletedFrom(RelativePath path, byte end) {
+    private static Bytes ofPath(byte kind, RelativePath path, byte end) {
         Bytes slashed = path.toBytes();
         return Bytes.wrap(ByteBuffer.allocate(1 + slashed.size() + 1)
-                .put(DELETED)
+                .put(kind)
                 .put(slashed.unsafeArray())
                 .put(end)
                 .array());

@@ -58,13 +58,16 @@ public final class NameHistory {
         return found.descendingMap().values().stream().limit(RECORDS_MAX).toList();
     }
 
-    /// The version before the present one; the last one if the path has none now.
+    /// The version before the present one; the last one if the path has none now. A loser or an unfinished version
+    /// is chosen only if there is no other.
     public Optional<HistoryRecord> previous() {
         Optional<Revision> current = live.map(Entry::revision);
         return found.descendingMap().values().stream()
                 .filter(line -> line.state().isPresent()
                         && !current.equals(line.state().map(HistoryRecord.State::contentRevision)))
-                .min(Comparator.comparing(line -> drafts.contains(line.revision())));
+                .min(Comparator.comparing((HistoryRecord line) -> line.what().isLoser())
+                        .thenComparing(HistoryRecord::isUnfinished)
+                        .thenComparing(line -> drafts.contains(line.revision())));
     }
 
     Optional<HistoryRecord> at(Revision revision) {

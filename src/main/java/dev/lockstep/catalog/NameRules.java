@@ -6,10 +6,13 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.Place;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +113,30 @@ record NameRules(Tree tree, NodeId node, Revision now) {
                 return new Outcome.Copied(resident.id(), resident.revision());
             }
         }
+    }
+
+    /// Keeps a file or symlink in the history of a path only.
+    void drop(Slot slot, RelativePath path, Content content, Attributes attributes, HistoryRecord.What what) {
+        tree.drop(
+                new Entry(
+                        tree.newId(),
+                        slot.parent(),
+                        slot.name(),
+                        content,
+                        fitting(content, attributes),
+                        now,
+                        now,
+                        false),
+                path,
+                what);
+    }
+
+    RelativePath path(Slot slot) {
+        List<Name> names = new ArrayList<>(List.of(slot.name()));
+        for (Entry above = tree.entry(slot.parent()); above != null; above = tree.entry(above.parent())) {
+            names.add(above.name());
+        }
+        return new RelativePath(names.reversed());
     }
 
     /// Gives an entry a conflict name in its directory.

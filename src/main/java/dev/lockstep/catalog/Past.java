@@ -209,7 +209,10 @@ public final class Past {
 
         private Lines(OrderedStore.Records records, long since, @Nullable NodeId node) {
             records.scan(Keys.journal(since + 1, 0), Keys.after(Keys.JOURNAL), (key, stored) -> {
-                add(Journal.line(Keys.journalIndex(key), stored), node);
+                JournalLine line = Journal.line(Keys.journalIndex(key), stored);
+                if (!line.what().isLoser()) {
+                    add(line, node);
+                }
                 return true;
             });
             byEntry.sort();

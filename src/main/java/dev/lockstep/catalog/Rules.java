@@ -52,6 +52,8 @@ final class Rules {
                 takeAway(entry, base, place, HistoryRecord.What.DELETED);
             case Change.Release release -> release(release);
             case Change.SetAttributes set -> setAttributes(set);
+            case Change.Finish(EntryId entry, Revision revision) -> finish(entry, revision);
+            case Change.Undone undone -> undone(undone);
             case Change.Conditional conditional -> conditional(conditional);
         };
     }
@@ -91,7 +93,7 @@ final class Rules {
             return merge(entry, put.attributes());
         }
         if (!entry.revision().equals(put.base())) {
-            return names.copy(Slot.of(entry), put.content(), put.attributes());
+            return lose(put, entry);
         }
         tree.put(new Entry(
                 entry.id(),
@@ -120,7 +122,41 @@ final class Rules {
             Entry made = names.create(slot, put.content(), put.attributes());
             return new Outcome.Accepted(made.id(), now);
         }
-        return names.copy(slot, put.content(), put.attributes());
+        return lose(put, resident);
+    }
+
+    /// A generated file that loses is accepted as no revision of the winner, which then replaces it in its folder.
+    private Outcome lose(Change.Put put, Entry winner) {
+        if (!put.marks().contains(Change.Mark.GENERATED) || winner.content().isDirectory()) {
+            return names.copy(Slot.of(winner), put.content(), put.attributes());
+        }
+        names.drop(
+                Slot.of(winner),
+                names.path(Slot.of(winner)),
+                put.content(),
+                put.attributes(),
+                HistoryRecord.What.DROPPED);
+        return new Outcome.Accepted(winner.id(), Revision.NONE);
+    }
+
+    private Outcome undone(Change.Undone undone) {
+        Optional<Slot> slot = names.find(undone.place());
+        names.drop(
+                slot.orElse(new Slot(EntryId.ROOT, undone.place().name())),
+                slot.map(names::path).orElse(undone.place().path()),
+                undone.content(),
+                undone.attributes(),
+                HistoryRecord.What.UNDONE);
+        return new Outcome.Accepted(EntryId.ROOT, now);
+    }
+
+    private Outcome finish(EntryId id, Revision revision) {
+        Entry entry = tree.entry(id);
+        if (entry == null || !entry.revision().equals(revision)) {
+            return entry == null ? DELETED : EDITED;
+        }
+        tree.finish(id);
+        return new Outcome.Accepted(id, revision);
     }
 
     /// Overruled if the ignore rules have changed, because the entry may have to stay: folders keep their files on a

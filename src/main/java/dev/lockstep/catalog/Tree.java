@@ -2,6 +2,7 @@ package dev.lockstep.catalog;
 
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.RelativePath;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,15 @@ interface Tree {
 
     /// @param what DELETED or RELEASED
     void remove(Entry entry, HistoryRecord.What what);
+
+    /// Adds a version that no entry holds to the history of a path.
+    ///
+    /// @param version with an id of its own
+    /// @param what DROPPED or UNDONE
+    void drop(Entry version, RelativePath path, HistoryRecord.What what);
+
+    /// Records that the entry's current content is whole.
+    void finish(EntryId id);
 
     /// Runs `attempt`. If it returns false, undoes all its changes.
     boolean attempt(BooleanSupplier attempt);

@@ -35,7 +35,8 @@ final class JournalCommand implements Callable<Integer> {
 
     @Option(
             names = "--what",
-            description = "Only one kind: created, edited, moved, attributes, conflict, deleted or forgotten.")
+            description =
+                    "Only one kind: created, edited, moved, attributes, conflict, deleted, forgotten, dropped or undone.")
     private @Nullable String what;
 
     @Option(names = "--node", description = "Only changes made on this node.")

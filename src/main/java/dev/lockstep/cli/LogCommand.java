@@ -96,6 +96,9 @@ final class LogCommand implements Callable<Integer> {
         } else {
             notes.add("-");
         }
+        if (line.path("unfinished").asBoolean(false)) {
+            notes.add("unfinished");
+        }
         if (!line.path("from").isNull()) {
             notes.add("from " + line.path("from").asString());
         }

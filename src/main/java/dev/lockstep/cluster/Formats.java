@@ -1,10 +1,14 @@
 package dev.lockstep.cluster;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.consensus.MemberList;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.model.Proposal;
 import dev.lockstep.model.StoreId;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -35,6 +39,21 @@ public final class Formats {
     /// A member without a report since the start of this node counts as able to read the formats in the log.
     public boolean mayPropose(int format) {
         return format == 1 || readByAll(inLog()) >= format;
+    }
+
+    /// Encodes a proposal so that every member can read it: without its marks if need be.
+    public Bytes encode(Proposal proposal) {
+        return CommandCodec.encode(
+                new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));
+    }
+
+    /// The members that hold back the newest format, readers excepted.
+    public List<Member> behind() {
+        MemberList now = members.get();
+        return now.all().stream()
+                .filter(member -> !now.readers().contains(member)
+                        && reported.getOrDefault(member.store(), 0) < CommandCodec.FORMAT)
+                .toList();
     }
 
     /// The format that a new member must be able to read: the log has such commands, or any member may propose one.

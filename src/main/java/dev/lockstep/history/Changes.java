@@ -233,7 +233,8 @@ public final class Changes {
                     view.journalSince() + 1,
                     isFull ? all.getLast().logIndex() : Math.max(after, view.appliedIndex()),
                     all.stream()
-                            .filter(line -> question.filter().test(view, line))
+                            .filter(line ->
+                                    !line.what().isLoser() && question.filter().test(view, line))
                             .toList(),
                     isFull);
         });

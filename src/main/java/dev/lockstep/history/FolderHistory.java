@@ -3,6 +3,7 @@ package dev.lockstep.history;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.catalog.NameHistory;
+import dev.lockstep.catalog.Provenance;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -108,7 +109,7 @@ public final class FolderHistory {
         Attributes attributes =
                 line.state().map(HistoryRecord.State::attributes).orElse(null);
         Digest digest = content instanceof Content.File file ? file.digest() : null;
-        boolean isMove = !line.what().isEnd();
+        boolean isMove = !line.what().isEnd() && !line.what().isLoser();
         return new PathHistory.Line(
                 line.revision().toString(),
                 what(line.what()),
@@ -127,7 +128,8 @@ public final class FolderHistory {
                         .orElse(null),
                 line.isCurrent() && live.map(Entry::id).equals(Optional.of(line.entry())),
                 digest == null ? List.of() : names(holders.of(digest)),
-                digest != null && holders.isGone(digest));
+                digest != null && holders.isGone(digest),
+                line.isUnfinished());
     }
 
     private static String what(HistoryRecord.What what) {
@@ -209,7 +211,7 @@ public final class FolderHistory {
     }
 
     private static HistoryRecord.State state(Entry entry) {
-        return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision());
+        return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision(), Provenance.NONE);
     }
 
     /// Reads the tree as it was at an earlier log index.

@@ -188,7 +188,8 @@ public final class HistoryKeeper {
         Map<Digest, Content.File> lacking = new LinkedHashMap<>();
         for (HistoryRecord line : batch) {
             boolean isFile = line.state().isPresent() && line.state().get().content() instanceof Content.File;
-            if (isFile && !isTooOld(line)) {
+            // An undone version stays on the node that has undone it.
+            if (isFile && line.what() != HistoryRecord.What.UNDONE && !isTooOld(line)) {
                 Content.File file = (Content.File) line.state().get().content();
                 if (!lacking.containsKey(file.digest()) && !store.has(file.digest())) {
                     lacking.put(file.digest(), file);

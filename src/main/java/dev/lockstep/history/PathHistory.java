@@ -17,7 +17,7 @@ public record PathHistory(
         unreached = List.copyOf(unreached);
     }
 
-    /// @param what `created`, `edited`, `moved`, `conflict copy` or `deleted`
+    /// @param what `created`, `edited`, `moved`, `conflict copy`, `deleted`, `released`, `dropped` or `undone`
     /// @param node the proposer
     /// @param time by that node's clock, ISO 8601; null if unknown
     /// @param type `file` or `symlink`; null for a deletion
@@ -25,6 +25,7 @@ public record PathHistory(
     /// @param from the old path of a moved entry
     /// @param heldBy nodes that have the file's content
     /// @param gone whether no node has the content; false while a node is unreachable
+    /// @param unfinished whether a program had the file open for writing when it was read
     public record Line(
             String revision,
             String what,
@@ -39,7 +40,8 @@ public record PathHistory(
             @Nullable String from,
             boolean current,
             List<String> heldBy,
-            boolean gone) {
+            boolean gone,
+            boolean unfinished) {
         public Line {
             heldBy = List.copyOf(heldBy);
         }

@@ -31,7 +31,7 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
                 case CREATED, CONFLICT -> new Bucket(made + 1, edited, deleted);
                 case EDITED -> new Bucket(made, edited + 1, deleted);
                 case DELETED -> new Bucket(made, edited, deleted + 1);
-                case MOVED, ATTRIBUTES, FORGOTTEN -> this;
+                case MOVED, ATTRIBUTES, FORGOTTEN, DROPPED, UNDONE -> this;
             };
         }
     }

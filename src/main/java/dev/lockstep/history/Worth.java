@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// The last version before a file was deleted or changed is worth most. Next are the first version of each file,
 /// and versions that were current at a round time: midnight is worth more than a full hour. The older the
 /// version, the rounder the time must be, so a file that changes constantly keeps fewer of its older versions.
+/// Unfinished versions are worth least, unless the file has no others.
 final class Worth {
     /// For a content without a record: users cannot request it any more.
     static final long NONE = 0;
 
+    private static final long UNFINISHED = NONE + 1;
     private static final int LAST_VERSION = 2 * Long.SIZE;
     private static final int TIME_BITS = 48;
 
@@ -43,30 +45,50 @@ final class Worth {
                 worth.computeIfPresent(
                         file.digest(), (_, known) -> Math.max(known, of(lines.get(last), false, true, nowMillis)));
             }
+            boolean isAnyWhole = lines.stream().anyMatch(Worth::isWhole);
+            long before = NONE;
             for (int i = 0; i < lines.size(); i++) {
-                Digest content = content(lines.get(i));
+                HistoryRecord line = lines.get(i);
+                long own = isAnyWhole && line.isUnfinished()
+                        ? UNFINISHED
+                        : of(line, i == 0 && last > 0, i == last, nowMillis);
+                // The shorter versions of a grown file are removed with the longest one.
+                before = isGrown(line) ? Math.max(before, own) : own;
+                Digest content = content(line);
                 if (content != null && worth.containsKey(content)) {
-                    worth.merge(content, of(lines.get(i), i == 0 && last > 0, i == last, nowMillis), Math::max);
+                    worth.merge(content, before, Math::max);
                 }
             }
         });
         return worth;
     }
 
-    /// The index of the last version that differs from the file's current one.
+    /// The index of the last version that differs from the file's current one, and is whole if any is.
     ///
-    /// @return -1 if a file that was deleted later at the same path has the last version
+    /// @return -1 for a loser, or if a file that was deleted later at the same path has the last version
     private static int last(Catalog.View view, List<HistoryRecord> lines) {
         HistoryRecord end = lines.getLast();
-        if (end.what().isEnd()) {
-            return view.isLastDeleted(end) ? lines.size() - 2 : -1;
+        if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {
+            return -1;
         }
-        var live = view.entry(end.entry());
+        Entry live = view.entry(end.entry());
+        boolean isAnyWhole = lines.stream().anyMatch(Worth::isWhole);
         int last = lines.size() - 1;
-        while (live != null && last >= 0 && live.content().equals(state(lines.get(last)))) {
+        while (last >= 0
+                && (lines.get(last).state().isEmpty()
+                        || (isAnyWhole && lines.get(last).isUnfinished())
+                        || (live != null && live.content().equals(state(lines.get(last)))))) {
             last--;
         }
         return last;
+    }
+
+    private static boolean isWhole(HistoryRecord line) {
+        return line.state().isPresent() && !line.isUnfinished();
+    }
+
+    private static boolean isGrown(HistoryRecord line) {
+        return line.state().flatMap(state -> state.provenance().grownSince()).isPresent();
     }
 
     private static @Nullable Content state(HistoryRecord line) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// A difference between folder and catalog: found by a scan, sent in a proposal.
 public sealed interface Change {
@@ -12,12 +13,67 @@ public sealed interface Change {
         return this instanceof Conditional(var _, List<Change> changes) ? changes.getFirst() : this;
     }
 
+    /// Changes nothing: the root has no entry.
+    static Change nothing() {
+        return new SetAttributes(
+                EntryId.ROOT, OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /// The nearest change that members can read which know no marks. It loses nothing: a generated file gets a conflict
+    /// copy then, and a grown one is replaced whole.
+    default Change withoutMarks() {
+        return switch (this) {
+            case Put put -> new Put(put.place(), put.entry(), put.base(), put.content(), put.attributes());
+            case Finish _, Undone _ -> nothing();
+            case Conditional(List<Expected> expected, List<Change> changes) ->
+                new Conditional(
+                        expected, changes.stream().map(Change::withoutMarks).toList());
+            case Move _, Delete _, Release _, SetAttributes _ -> this;
+        };
+    }
+
     /// Edits a known entry, or creates one.
     ///
     /// @param entry the edited entry; empty for a creation
     /// @param base the revision that this folder held; [Revision#NONE] for a creation
-    record Put(Place place, Optional<EntryId> entry, Revision base, Content content, Attributes attributes)
-            implements Change {}
+    record Put(
+            Place place,
+            Optional<EntryId> entry,
+            Revision base,
+            Content content,
+            Attributes attributes,
+            Set<Mark> marks)
+            implements Change {
+        public Put {
+            marks = Set.copyOf(marks);
+        }
+
+        public Put(Place place, Optional<EntryId> entry, Revision base, Content content, Attributes attributes) {
+            this(place, entry, base, content, attributes, Set.of());
+        }
+    }
+
+    /// A fact about the file of a [Put] that only its own node can observe.
+    enum Mark {
+        /// It is the file that held the base, and programs have only added to its end.
+        GROWN,
+        /// A program had it open for writing when it was read.
+        UNFINISHED,
+        /// No person has made it. If it loses a conflict, it gets a line in the history instead of a conflict copy.
+        GENERATED
+    }
+
+    /// The writer of a revision with [Mark#UNFINISHED] has closed the file, and added nothing.
+    record Finish(EntryId entry, Revision revision) implements Change {}
+
+    /// A version that its node has undone. It gets a line in the history of its name, and changes no entry.
+    record Undone(Place place, Content content, Attributes attributes) implements Change {
+        public Undone {
+            if (content.isDirectory()) {
+                throw new IllegalArgumentException("directories have no history");
+            }
+        }
+    }
 
     /// Moves entries, all at once: one for a rename, several if files swapped their names.
     record Move(List<Relocation> relocations) implements Change {
@@ -75,7 +131,7 @@ public sealed interface Change {
                 case Delete delete -> List.of(delete.entry());
                 case Move move ->
                     move.relocations().stream().map(Relocation::entry).toList();
-                case Release _, SetAttributes _, Conditional _ ->
+                case Release _, SetAttributes _, Conditional _, Finish _, Undone _ ->
                     throw new IllegalArgumentException("cannot be made on a condition");
             };
         }

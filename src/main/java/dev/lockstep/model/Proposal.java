@@ -27,4 +27,10 @@ public record Proposal(
             throw new IllegalArgumentException("a proposal of " + changes.size() + " changes");
         }
     }
+
+    /// See [Change#withoutMarks].
+    public Proposal withoutMarks() {
+        return new Proposal(
+                operation, changes.stream().map(Change::withoutMarks).toList(), contents, clockMillis, person);
+    }
 }

@@ -5,7 +5,10 @@ import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.history.EqualCopies;
 import dev.lockstep.replica.FolderReplica;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs [EqualCopies] in a node, on a thread that exists only while copies are compared.
 final class CopyRemoval implements AutoCloseable {
+    static final Duration REVIEW_EVERY = Duration.ofHours(1);
+
     private static final int CLOSING_SECONDS_MAX = 5;
 
     /// Ignores new tasks once it is shut down: commits are still applied then.
@@ -34,7 +39,8 @@ final class CopyRemoval implements AutoCloseable {
                 catalog,
                 () -> consensus.status().role() == RaftRole.LEADER,
                 change -> replica.propose(List.of(), change, Optional.empty(), ""),
-                worker);
+                worker,
+                InstantSource.system());
         copies = started;
         started.passed();
     }
@@ -45,6 +51,11 @@ final class CopyRemoval implements AutoCloseable {
         if (started != null) {
             started.passed();
         }
+    }
+
+    /// See [EqualCopies#review].
+    void review() {
+        Objects.requireNonNull(copies).review();
     }
 
     @Override

@@ -2,8 +2,6 @@ package dev.lockstep.node;
 
 import dev.lockstep.catalog.Applied;
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.Command;
-import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.cluster.CatchUp;
 import dev.lockstep.cluster.Founding;
@@ -219,7 +217,7 @@ public final class Node implements AutoCloseable {
                 command -> refusal()
                         .map(why -> CompletableFuture.<Long>failedFuture(new IOException(why)))
                         .orElseGet(() -> consensus.propose(command)),
-                proposal -> CommandCodec.encode(new Command.Propose(proposal)),
+                members.formats()::encode,
                 (work, onDefect) -> new LoopThread("folder-loop", work, onDefect),
                 workers,
                 System::nanoTime,
@@ -299,6 +297,7 @@ public final class Node implements AutoCloseable {
         } else {
             open.add(copyRemoval);
             copyRemoval.start(catalog, consensus, replica);
+            every("equal-copies", CopyRemoval.REVIEW_EVERY, copyRemoval::review);
             contents.makesRoom(historyKeeper.roomMaker());
             paced("history", historyKeeper::round);
             open.add(ownChecks).start(failed);

@@ -58,6 +58,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final InstantSource clock;
     private final long sinceMillis;
     private final Periodic idle;
+    private Duration idlePause = Duration.ofMillis(100);
 
     private final Map<NodeId, Heard> heard = new HashMap<>();
     /// Members whose last call failed.
@@ -107,7 +108,7 @@ public final class ClusterOverview implements AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.sinceMillis = clock.millis();
-        this.idle = Periodic.every("overview", IDLE_EVERY, this::askUnprompted, node::fail);
+        this.idle = Periodic.paced("overview", this::askUnprompted, node::fail);
         node.serve(PREFIX, this::serve);
         idle.start();
     }
@@ -188,11 +189,30 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    private void askUnprompted() {
+    /// After a start the pauses are short: until the formats of the members are known, proposals have no marks.
+    private Optional<Duration> askUnprompted() {
+        List<Member> behind = node.members().formats().behind();
         // Else every reader would call every other one.
-        if (!node.members().isReader(node.id())) {
+        if (idlePause.equals(IDLE_EVERY) && !node.members().isReader(node.id())) {
             var _ = factsInTime();
+        } else {
+            behind.forEach(this::askFormat);
         }
+        Duration longer = idlePause.multipliedBy(3).dividedBy(2);
+        boolean isKnown = behind.isEmpty() && !node.members().all().isEmpty();
+        idlePause = isKnown || longer.compareTo(IDLE_EVERY) > 0 ? IDLE_EVERY : longer;
+        return Optional.of(idlePause);
+    }
+
+    private void askFormat(Member member) {
+        var _ = node.questions()
+                .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
+                .thenAccept(report -> node.members()
+                        .formats()
+                        .reported(
+                                member.store(),
+                                Messages.decode(Wire.NodeReport.parser(), report)
+                                        .getReadsFormat()));
     }
 
     private ClusterFacts ask(Duration patience) {

@@ -107,6 +107,7 @@ final class CommitFeed {
             case MOVED -> "moved";
             case CONFLICT_COPY -> "conflict";
             case DELETED, RELEASED -> "deleted";
+            case DROPPED, UNDONE -> throw new IllegalStateException("a loser changes no entry: " + line);
         };
         return new Happening(
                 line.by().clockMillis(),

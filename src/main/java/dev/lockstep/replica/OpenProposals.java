@@ -36,8 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,10 +48,6 @@ final class OpenProposals implements TurnTaker {
 
     /// Approximate limit of files in one proposal.
     private static final int RECORDS_MAX = 256;
-    /// The root has no entry.
-    private static final Change NOTHING = new Change.SetAttributes(
-            EntryId.ROOT, OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
-
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
@@ -386,7 +380,7 @@ final class OpenProposals implements TurnTaker {
         return switch (change) {
             case Change.Put _ -> ProposalRecord.Effect.PUT;
             case Change.Move _ -> ProposalRecord.Effect.MOVE;
-            case Change.SetAttributes _ -> ProposalRecord.Effect.ATTRIBUTES;
+            case Change.SetAttributes _, Change.Finish _, Change.Undone _ -> ProposalRecord.Effect.ATTRIBUTES;
             case Change.Delete _, Change.Release _ -> ProposalRecord.Effect.DELETE;
             case Change.Conditional(var _, List<Change> changes) -> kind(changes.getFirst());
         };
@@ -417,7 +411,7 @@ final class OpenProposals implements TurnTaker {
         }
         if (isAnyEarlier()) {
             Requested ended = Requested.byNobody();
-            request(NOTHING, ended);
+            request(Change.nothing(), ended);
             var _ = ended.decided()
                     .thenRun(() -> List.copyOf(earlier.values()).forEach(one -> decided(one, outcomes(one))));
         }

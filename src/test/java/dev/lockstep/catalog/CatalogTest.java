@@ -164,8 +164,7 @@ final class CatalogTest {
             }
             HistoryRecord current = own.getFirst();
             assertThat(current.isCurrent()).isTrue();
-            assertThat(current.state())
-                    .contains(new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision()));
+            assertThat(current.state()).contains(HistoryRecord.State.of(entry, Provenance.NONE));
             assertThat(own.size() - 1)
                     .isEqualTo(byEntry.getOrDefault(entry.id(), List.of()).size());
             for (int i = 1; i < own.size(); i++) {

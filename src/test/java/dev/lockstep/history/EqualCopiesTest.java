@@ -21,6 +21,7 @@ import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,9 +39,10 @@ final class EqualCopiesTest {
     private boolean isLeader = true;
     private boolean isBusy;
     private long operations;
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     private EqualCopies started() {
-        return new EqualCopies(catalog, () -> isLeader, this::propose, tasks::add);
+        return new EqualCopies(catalog, () -> isLeader, this::propose, tasks::add, () -> now);
     }
 
     private CompletableFuture<Optional<Outcome>> propose(Change change) {
@@ -53,7 +55,7 @@ final class EqualCopiesTest {
 
     private Outcome apply(Change change) {
         OperationId operation = new OperationId(new NodeId("node1"), 1, ++operations);
-        Proposal proposal = new Proposal(operation, List.of(change), List.of());
+        Proposal proposal = new Proposal(operation, List.of(change), List.of(), now.toEpochMilli(), "");
         Outcome outcome = catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal)))
                 .outcomes()
                 .getFirst();

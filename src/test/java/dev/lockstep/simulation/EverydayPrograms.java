@@ -32,7 +32,8 @@ final class EverydayPrograms {
 
     static Script addedTo(Script script) {
         EverydayPrograms programs = new EverydayPrograms(script);
-        long endNanos = 1_000 * MILLI + (script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
+        long endNanos = 1_000 * MILLI
+                + (script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
         for (int bursts = 1 + programs.random.nextInt(3); bursts > 0; bursts--) {
             programs.burst(programs.random.nextLong(endNanos));
         }

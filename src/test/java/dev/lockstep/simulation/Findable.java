@@ -40,7 +40,8 @@ final class Findable {
         for (SimulatedMachine machine : simulation.machines()) {
             new Catalog(machine.catalogStore())
                     .walk(view -> view.versions(path).records())
-                    .forEach(line -> line.state().map(HistoryRecord.State::content).ifPresent(this::add));
+                    .forEach(line ->
+                            line.state().map(HistoryRecord.State::content).ifPresent(this::add));
         }
     }
 
@@ -60,7 +61,12 @@ final class Findable {
 
     private boolean holds(ContentStore store, Digest digest) {
         try (OpenContent open = store.open(digest)) {
-            return open != null && simulation.ledger().digests().of(open.first(open.sizeBytes())).equals(digest);
+            return open != null
+                    && simulation
+                            .ledger()
+                            .digests()
+                            .of(open.first(open.sizeBytes()))
+                            .equals(digest);
         } catch (IOException unreadable) {
             return false;
         }

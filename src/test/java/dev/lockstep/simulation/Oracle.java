@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-import java.util.function.Predicate;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// Says what is wrong at the end of a run, when all troubles are over and the log is still.
 final class Oracle {
@@ -242,9 +242,11 @@ final class Oracle {
 
     private void requireNothingLost() {
         Findable findable = new Findable(simulation, simulation.namedPaths());
-        Predicate<Ledger.Owed> isKept = owed -> inFolders.contains(owed.digest()) || findable.has(owed.digest(), owed.kind());
+        Predicate<Ledger.Owed> isKept =
+                owed -> inFolders.contains(owed.digest()) || findable.has(owed.digest(), owed.kind());
         for (Ledger.Owed owed : simulation.ledger().owed()) {
-            boolean isGone = committed.contains(owed.digest()) && simulation.ledger().isDestroyedEverywhere(owed.digest());
+            boolean isGone =
+                    committed.contains(owed.digest()) && simulation.ledger().isDestroyedEverywhere(owed.digest());
             if (!isKept.test(owed) && !isGone) {
                 simulation.violation("lost: " + owed);
             }

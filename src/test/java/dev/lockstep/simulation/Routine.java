@@ -89,7 +89,8 @@ enum Routine {
             }
             // A program that waits looks at the file whenever the node uses the disk, at the latest in a rescan.
             pause(3_000, 4_000);
-            IntStream.rangeClosed(1, 3).forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));
+            IntStream.rangeClosed(1, 3)
+                    .forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));
         }
 
         private void rotation() {

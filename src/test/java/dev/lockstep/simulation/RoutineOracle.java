@@ -75,7 +75,9 @@ final class RoutineOracle {
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path);
         long nowNanos = simulation.time().nowNanos();
-        if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos - follower.missingSinceNanos > GAP_NANOS_MAX) {
+        if (routine == Routine.SWAP
+                && follower.missingSinceNanos >= 0
+                && nowNanos - follower.missingSinceNanos > GAP_NANOS_MAX) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path + " for a time");
         }
         if (now == null) {
@@ -107,8 +109,9 @@ final class RoutineOracle {
 
     private void requireAllChunks(Catalog.View view) {
         long sizeBytes = steps(script)
-                .mapToLong(step -> step instanceof UserStep.AppendInTurn append ? append.copies() : 0)
-                .sum() * SimulatedUser.TOKEN_BYTES;
+                        .mapToLong(step -> step instanceof UserStep.AppendInTurn append ? append.copies() : 0)
+                        .sum()
+                * SimulatedUser.TOKEN_BYTES;
         Content content = view.find(routine.path).map(Entry::content).orElse(null);
         if (!(content instanceof Content.File file) || file.sizeBytes() != sizeBytes) {
             simulation.violation("the upload of " + sizeBytes + " bytes ends as " + content);
@@ -118,10 +121,12 @@ final class RoutineOracle {
     private void requireEachLineOnce() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         steps(script).forEach(step -> write(step, all));
-        for (SimulatedMachine machine : simulation.machines().subList(1, simulation.machines().size())) {
+        for (SimulatedMachine machine :
+                simulation.machines().subList(1, simulation.machines().size())) {
             ByteArrayOutputStream shown = Objects.requireNonNull(followers.get(machine)).shown;
             if (!Arrays.equals(shown.toByteArray(), all.toByteArray())) {
-                simulation.violation("a follower of the log on node " + machine.number() + " sees " + lines(shown) + ", not " + lines(all));
+                simulation.violation("a follower of the log on node " + machine.number() + " sees " + lines(shown)
+                        + ", not " + lines(all));
             }
         }
     }
@@ -134,11 +139,14 @@ final class RoutineOracle {
 
     private static String lines(ByteArrayOutputStream text) {
         List<String> lines = new ArrayList<>();
-        text.toString(StandardCharsets.US_ASCII).lines().map(line -> line.replaceFirst("^0+", "")).forEach(line -> {
-            if (lines.isEmpty() || !lines.getLast().equals(line)) {
-                lines.add(line);
-            }
-        });
+        text.toString(StandardCharsets.US_ASCII)
+                .lines()
+                .map(line -> line.replaceFirst("^0+", ""))
+                .forEach(line -> {
+                    if (lines.isEmpty() || !lines.getLast().equals(line)) {
+                        lines.add(line);
+                    }
+                });
         return String.join(" ", lines);
     }
 
@@ -151,7 +159,10 @@ final class RoutineOracle {
             write(step, nights.getLast());
         });
         Bytes before = Bytes.wrap(nights.get(Math.max(0, nights.size() - 2)).toByteArray());
-        Optional<Content> restored = view.versions(routine.path).previous().flatMap(HistoryRecord::state).map(HistoryRecord.State::content);
+        Optional<Content> restored = view.versions(routine.path)
+                .previous()
+                .flatMap(HistoryRecord::state)
+                .map(HistoryRecord.State::content);
         if (!restored.equals(Optional.of(new Content.File(Digest.of(before), before.size())))) {
             simulation.violation("restore gives " + restored + ", not the dump before, of " + before.size() + " bytes");
         }
@@ -160,7 +171,8 @@ final class RoutineOracle {
     private void requireOneSite(Catalog.View view) {
         List<Entry> top = view.children(EntryId.ROOT, 3);
         if (top.size() != 1) {
-            simulation.violation("beside the site there is more: " + top.stream().map(Entry::name).toList());
+            simulation.violation("beside the site there is more: "
+                    + top.stream().map(Entry::name).toList());
         }
     }
 }

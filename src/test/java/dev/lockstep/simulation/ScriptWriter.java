@@ -51,34 +51,78 @@ final class ScriptWriter {
             boolean hasPowerLosses,
             boolean hasGathering,
             boolean hasRules,
-            boolean hasRescans, boolean hasLocks) {
+            boolean hasRescans,
+            boolean hasLocks) {
         Options withHardLinks(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, areThere, hasPowerLosses, hasGathering, hasRules, hasRescans, hasLocks);
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    areThere,
+                    hasPowerLosses,
+                    hasGathering,
+                    hasRules,
+                    hasRescans,
+                    hasLocks);
         }
 
         Options withPowerLosses(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, areThere, hasGathering, hasRules, hasRescans, hasLocks);
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    hasHardLinks,
+                    areThere,
+                    hasGathering,
+                    hasRules,
+                    hasRescans,
+                    hasLocks);
         }
 
         Options withGathering(boolean isThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, isThere, hasRules, hasRescans, hasLocks);
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    hasHardLinks,
+                    hasPowerLosses,
+                    isThere,
+                    hasRules,
+                    hasRescans,
+                    hasLocks);
         }
 
         Options withRules(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, areThere, hasRescans, hasLocks);
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    hasHardLinks,
+                    hasPowerLosses,
+                    hasGathering,
+                    areThere,
+                    hasRescans,
+                    hasLocks);
         }
 
         Options withLocks(boolean areThere) {
-            return new Options(hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, hasRules, hasRescans, areThere);
+            return new Options(
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    hasHardLinks,
+                    hasPowerLosses,
+                    hasGathering,
+                    hasRules,
+                    hasRescans,
+                    areThere);
         }
 
         Options withRescans(boolean areThere) {
             return new Options(
-                    hasCoarseStamps, hasLateWriters, hasHardLinks, hasPowerLosses, hasGathering, hasRules, areThere, hasLocks);
+                    hasCoarseStamps,
+                    hasLateWriters,
+                    hasHardLinks,
+                    hasPowerLosses,
+                    hasGathering,
+                    hasRules,
+                    areThere,
+                    hasLocks);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-
 /// What holds for a whole run.
 ///
 /// @param seed               of everything random that is not in the script
@@ -13,20 +12,77 @@ package dev.lockstep.simulation;
 /// @param hasRescans         whether folders are compared now and then; if not, events must do
 /// @param hasWitness         whether the third machine has no folder
 /// @param hasLeases          whether nodes can find out that a file is open for writing
-record Setting(long seed, int machines, long tickNanos, boolean reusesInodeNumbers, long snapshotEvery, long lagNanosMax, boolean hasLateWriters, boolean hasRescans, boolean hasWitness, boolean hasLeases) {
-    Setting(long seed, int machines, long tickNanos, boolean reusesInodeNumbers, long snapshotEvery, long lagNanosMax, boolean hasLateWriters) {
-        this(seed, machines, tickNanos, reusesInodeNumbers, snapshotEvery, lagNanosMax, hasLateWriters, true, false, true);
+record Setting(
+        long seed,
+        int machines,
+        long tickNanos,
+        boolean reusesInodeNumbers,
+        long snapshotEvery,
+        long lagNanosMax,
+        boolean hasLateWriters,
+        boolean hasRescans,
+        boolean hasWitness,
+        boolean hasLeases) {
+    Setting(
+            long seed,
+            int machines,
+            long tickNanos,
+            boolean reusesInodeNumbers,
+            long snapshotEvery,
+            long lagNanosMax,
+            boolean hasLateWriters) {
+        this(
+                seed,
+                machines,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                hasLateWriters,
+                true,
+                false,
+                true);
     }
 
     Setting withWitness() {
-        return new Setting(seed, 3, tickNanos, reusesInodeNumbers, snapshotEvery, lagNanosMax, hasLateWriters, hasRescans, true, hasLeases);
+        return new Setting(
+                seed,
+                3,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                hasLateWriters,
+                hasRescans,
+                true,
+                hasLeases);
     }
 
     Setting withoutRescans() {
-        return new Setting(seed, machines, tickNanos, reusesInodeNumbers, snapshotEvery, lagNanosMax, false, false, hasWitness, hasLeases);
+        return new Setting(
+                seed,
+                machines,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                false,
+                false,
+                hasWitness,
+                hasLeases);
     }
 
     Setting withoutLeases() {
-        return new Setting(seed, machines, tickNanos, reusesInodeNumbers, snapshotEvery, lagNanosMax, hasLateWriters, hasRescans, hasWitness, false);
+        return new Setting(
+                seed,
+                machines,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                hasLateWriters,
+                hasRescans,
+                hasWitness,
+                false);
     }
 }

@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.RelativePath;
 import java.nio.ByteBuffer;

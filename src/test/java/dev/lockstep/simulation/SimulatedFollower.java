@@ -46,7 +46,9 @@ final class SimulatedFollower {
 
     /// A node has applied a commit before all others.
     void committed(Catalog catalog, long logIndex) {
-        written.addAll(catalog.read(view -> view.journal(logIndex - 1, 1)));
+        catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1)).stream()
+                .filter(line -> !line.what().isLoser())
+                .forEach(written::add);
     }
 
     /// Sends requests until a moment.

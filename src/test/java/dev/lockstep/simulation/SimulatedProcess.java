@@ -131,7 +131,8 @@ final class SimulatedProcess {
                 opened,
                 () -> consensus.status().role() == RaftRole.LEADER && !machine.isWitness(),
                 change -> started.propose(List.of(), change, Optional.empty(), ""),
-                task -> later(COMPARING_STARTS_AFTER, task));
+                task -> later(COMPARING_STARTS_AFTER, task),
+                machine);
         copies = comparing;
         comparing.passed();
         catchUp(consensus, started);

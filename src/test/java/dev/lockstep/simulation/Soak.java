@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-import java.util.SplittableRandom;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// before programs gathered; with `-Dlockstep.oneWriter=true` the programs of one machine write alone; with
 /// `-Dlockstep.rescans=false` events alone tell of what changed; with `-Dlockstep.locks=true` most files are lock
 /// files. Each twentieth seed also has whole trees of files; with `-Dlockstep.trees=true` each has, with
-/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness. With `-Dlockstep.all=true`
+/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness. With
+/// `-Dlockstep.all=true`
 /// each seed draws its own options from all there are.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
@@ -40,8 +41,15 @@ final class Soak {
 
     private static final boolean HAS_RESCANS = Boolean.parseBoolean(System.getProperty("lockstep.rescans", "true"));
 
-    static final ScriptWriter.Options OPTIONS =
-            new ScriptWriter.Options(true, true, true, HAS_POWER_LOSSES, HAS_GATHERING, HAS_RULES, HAS_RESCANS, Boolean.getBoolean("lockstep.locks"));
+    static final ScriptWriter.Options OPTIONS = new ScriptWriter.Options(
+            true,
+            true,
+            true,
+            HAS_POWER_LOSSES,
+            HAS_GATHERING,
+            HAS_RULES,
+            HAS_RESCANS,
+            Boolean.getBoolean("lockstep.locks"));
 
     private static final boolean IS_OF_ONE_WRITER = Boolean.getBoolean("lockstep.oneWriter");
 
@@ -87,7 +95,8 @@ final class Soak {
                 .withRules(random.nextInt(4) == 0)
                 .withLocks(random.nextInt(8) == 0)
                 .withRescans(random.nextInt(10) > 0);
-        Script script = random.nextInt(50) == 0 ? ScriptWriter.withTrees(seed, options) : ScriptWriter.write(seed, options);
+        Script script =
+                random.nextInt(50) == 0 ? ScriptWriter.withTrees(seed, options) : ScriptWriter.write(seed, options);
         script = random.nextBoolean() ? EverydayPrograms.addedTo(script) : script;
         script = random.nextInt(8) == 0 ? script.withFailingDisks() : script;
         script = random.nextInt(8) == 0 ? script.withWitness() : script;
