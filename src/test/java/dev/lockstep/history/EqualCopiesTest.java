@@ -174,7 +174,8 @@ final class EqualCopiesTest {
                     held.add(change);
                     return new CompletableFuture<>();
                 },
-                Runnable::run);
+                Runnable::run,
+                () -> now);
         slow.passed();
         tasks.clear();
         edit("f", "three");
