@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The contents of this node by digest: in memory, staged, in history or in the folder. Thread-safe.
 public final class ContentStore {
-    private static final int SET_ID = 06000;
     public static final RelativePath STAGED = RelativePath.ROOT.child(Name.of("staged"));
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
@@ -296,20 +295,12 @@ public final class ContentStore {
     /// @param displaced a file with this content and no other name, which no process has open for writing
     public void keepDisplaced(Digest digest, RelativePath displaced) throws IOException {
         if (state.stat(files.historyPath(digest)) == null) {
-            removeSetIdBits(displaced);
+            files.removeSetIdBits(displaced);
             state.rename(displaced, state, files.historyPath(digest), RenameMode.REPLACE);
             // Its stamp has just proved the content. Whoever asks for it next would have it read once more.
             files.remember(digest, state.stat(files.historyPath(digest)));
         } else {
             state.unlinkIfThere(displaced);
-        }
-    }
-
-    /// Removes the set-user-ID and set-group-ID bits: nobody may run an outdated program with its owner's rights.
-    private void removeSetIdBits(RelativePath displaced) throws FolderException {
-        Stamp stamp = state.stat(displaced);
-        if (stamp != null && (stamp.mode() & SET_ID) != 0) {
-            state.chmod(displaced, stamp.mode() & ~SET_ID);
         }
     }
 

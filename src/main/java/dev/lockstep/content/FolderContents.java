@@ -26,7 +26,7 @@ public final class FolderContents {
     private final InlineContents inline;
     private final Map<Digest, ProposedFile> proposed = new ConcurrentHashMap<>();
 
-    private record ProposedFile(RelativePath path, Stamp stamp) {}
+    private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {}
 
     FolderContents(FolderRoot folder, FolderIndex index, InlineContents inline) {
         this.folder = folder;
@@ -79,16 +79,24 @@ public final class FolderContents {
     /// Registers the file with the content of a change that is not in the index yet.
     ///
     /// @param stamp the file holds this content only while it has this stamp
-    public void propose(Digest digest, RelativePath path, Stamp stamp) {
-        proposed.put(digest, new ProposedFile(path, stamp));
+    /// @param grownAt the path of the revision that it continues, if any: the file may have been renamed since
+    public void propose(Digest digest, RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {
+        proposed.put(digest, new ProposedFile(path, stamp, grownAt));
+    }
+
+    /// Whether the content is proposed for a file that has grown: peers need only its end.
+    public boolean isGrown(Digest digest) {
+        ProposedFile own = proposed.get(digest);
+        return own != null && own.grownAt().isPresent();
     }
 
     public void withdraw(Digest digest) {
         proposed.remove(digest);
     }
 
+    /// Where peers have the last revision of a proposed file, or will have this one.
     public Optional<RelativePath> proposedPath(Digest digest) {
-        return Optional.ofNullable(proposed.get(digest)).map(ProposedFile::path);
+        return Optional.ofNullable(proposed.get(digest)).map(own -> own.grownAt().orElse(own.path()));
     }
 
     /// Whether the folder index has a content at a path.

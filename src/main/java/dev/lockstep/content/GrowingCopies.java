@@ -1,5 +1,6 @@
 package dev.lockstep.content;
 
+import dev.lockstep.model.Limits;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Private copies of large files that grow, such as logs. The next revision is staged by appending its new bytes to
+/// Private copies of files that grow beyond the size that travels in the log, such as logs. The next revision is staged by appending its new bytes to
 /// the copy, and verified by continuing the digest of the last one. All revisions are [Prefixes] of the copy, so no
 /// program can take them away. A node that starts makes new copies. Thread-safe.
 public final class GrowingCopies {
@@ -91,7 +92,7 @@ public final class GrowingCopies {
     ///
     /// @return false if it does not, or anything fails: then it has to be staged whole
     public boolean stage(Content.File content, RelativePath path, Source source) {
-        IndexRecord record = content.sizeBytes() > Staging.PROMPT_BYTES_MAX ? index.at(path) : null;
+        IndexRecord record = content.sizeBytes() > Limits.INLINE_BYTES_MAX ? index.at(path) : null;
         if (record == null
                 || !(record.content() instanceof Content.File base)
                 || base.sizeBytes() == 0

@@ -1,5 +1,7 @@
 package dev.lockstep.content;
 
+import dev.lockstep.folder.FolderException;
+import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /// their digests. Thread-safe.
 public final class KeptFiles {
     private static final int CHECKED_MAX = 20_000;
+    private static final int SET_ID = 06000;
     private static final String PART = ".part-";
     private static final Pattern DIGEST = Pattern.compile("01[0-9a-f]{64}");
     private static final Logger log = LoggerFactory.getLogger(KeptFiles.class);
@@ -109,6 +112,38 @@ public final class KeptFiles {
 
     public boolean hasLost() {
         return !lost.isEmpty();
+    }
+
+    // --- files that were taken out of the folder ---
+
+    /// Gives a file a second name in the history, before it is known to hold the content. Whoever opens it there
+    /// verifies it.
+    ///
+    /// @return false if the file system refuses the link
+    public boolean linkUnverified(Digest digest, RelativePath displaced) throws IOException {
+        removeSetIdBits(displaced);
+        try {
+            state.link(displaced, state, historyPath(digest));
+            return true;
+        } catch (FolderException refused) {
+            return refused.errno() == Errno.EXISTS;
+        }
+    }
+
+    /// Undoes [#linkUnverified] for a file that holds another content.
+    public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
+        Stamp linked = state.stat(historyPath(digest));
+        if (linked != null && linked.isSameInode(displaced)) {
+            state.unlinkIfThere(historyPath(digest));
+        }
+    }
+
+    /// Nobody may run an outdated program with its owner's rights.
+    void removeSetIdBits(RelativePath displaced) throws FolderException {
+        Stamp stamp = state.stat(displaced);
+        if (stamp != null && (stamp.mode() & SET_ID) != 0) {
+            state.chmod(displaced, stamp.mode() & ~SET_ID);
+        }
     }
 
     // --- leftovers ---

@@ -1,5 +1,7 @@
 package dev.lockstep.content;
 
+import dev.lockstep.folder.FolderException;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.KeptAttributes;
@@ -108,6 +110,20 @@ public final class Staging {
             }
             case Content.Directory _ -> throw new IllegalArgumentException("directories are not staged");
         };
+    }
+
+    /// Notes that a directory is about to be made, in a link that the caller removes once the directory has its record.
+    /// It is not staged like a file: it inherits set-group-ID, quota, encryption and other flags where it is made.
+    ///
+    /// @return null if the link cannot be made: then a kill may give the directory an entry of its own
+    public @Nullable Location announce(Entry directory, RelativePath path) {
+        Location note = beside.child(StagedName.place(directory.id(), Revision.NONE, StagedName.NOTHING, directory.revision(), StagedName.print(directory.content()), nextUnique()).toName());
+        try {
+            note.root().symlink(path.toBytes(), note.path());
+            return note;
+        } catch (FolderException refused) {
+            return null;
+        }
     }
 
     /// A free name for a file that is taken out of the folder.

@@ -67,6 +67,10 @@ public interface FileHandle extends Rights, AutoCloseable {
     /// @return false if a program has the file open for writing
     boolean holdsOffWriters() throws FolderException;
 
+    /// Whether [#holdsOffWriters] has got a lease. Without one, a program in another container or of another user may
+    /// have the file open unnoticed.
+    boolean isLeased();
+
     /// Whether a program is waiting to open the file for writing since [#holdsOffWriters].
     boolean isAwaited() throws FolderException;
 

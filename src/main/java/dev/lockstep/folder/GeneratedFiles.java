@@ -1,5 +1,10 @@
 package dev.lockstep.folder;
 
+import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+import java.util.Locale;
+import java.util.List;
+import java.util.Map;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Content;
@@ -8,19 +13,20 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.util.Optional;
 
-/// Files that no person has made. If two nodes write one at the same time, the first in the log wins, and there is no
-/// conflict copy. The folder's list decides, in the syntax of [IgnoreRules]; then the built-in one. Immutable.
+/// Files that no person has made. If two nodes write one at the same time, the first in the log wins, and the other one
+/// gets a line in the history instead of a conflict copy.
+/// The folder's list decides, in the syntax of [IgnoreRules]; then the built-in one. Immutable.
 public final class GeneratedFiles {
     /// In the root of the folder.
     public static final Name FILE = Name.of(".lockstepgenerated");
 
     private static final IgnoreRules BUILT_IN = IgnoreRules.parse(Bytes.utf8("""
             # Compiled templates of Smarty, Blade and Twig; byte code
-            templates_c/
-            **/storage/framework/views/
-            **/cache/twig/
-            **/cache/*/twig/
-            __pycache__/
+            **/templates_c/**/*.php
+            **/storage/framework/views/**/*.php
+            **/cache/twig/**/*.php
+            **/cache/*/twig/**/*.php
+            **/__pycache__/*.pyc.*
             *.py[co]
             *.elc
             # Thumbnails, and settings of file managers
@@ -38,6 +44,10 @@ public final class GeneratedFiles {
             *.idlk
             """));
 
+    /// Extensions that people's files have, too: DataWeave's `.dwl`, electrode positions in `.elc`. They count only
+    /// beside the file that they are made from.
+    private static final Map<String, List<String>> SOURCES = Map.of("elc", List.of("el", "el.gz"), "dwl", List.of("dwg", "DWG", "dxf"), "dwl2", List.of("dwg", "DWG", "dxf"));
+
     private final IgnoreRules listed;
 
     /// @param list the content of [#FILE]; empty if there is none
@@ -46,11 +56,23 @@ public final class GeneratedFiles {
     }
 
     /// Lock files are included. Directories and the folder's two lists never are.
-    public boolean contains(RelativePath path, Content content) {
+    ///
+    /// @param isBeside whether the file's directory has a name
+    public boolean contains(RelativePath path, Content content, Predicate<Name> isBeside) {
         return !content.isDirectory()
                 && rule(path)
-                        .map(IgnoreRules.Decision::isIgnored)
+                        .map(rule -> rule.isIgnored() && (rule.line() > 0 || hasSource(path.name(), isBeside)))
                         .orElseGet(() -> LockFiles.isOne(path.name(), content));
+    }
+
+    private static boolean hasSource(Name name, Predicate<Name> isBeside) {
+        String whole = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
+        int extension = whole.lastIndexOf('.') + 1;
+        List<String> sources = SOURCES.get(whole.substring(extension).toLowerCase(Locale.ROOT));
+        return sources == null
+                || sources.stream()
+                        .map(source -> Bytes.wrap((whole.substring(0, extension) + source).getBytes(StandardCharsets.ISO_8859_1)))
+                        .anyMatch(source -> Name.isValid(source) && isBeside.test(new Name(source)));
     }
 
     /// The rule that decides about a file; its line is 0 if it is built in.

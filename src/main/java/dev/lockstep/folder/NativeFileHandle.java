@@ -414,6 +414,11 @@ final class NativeFileHandle implements FileHandle {
     }
 
     @Override
+    public boolean isLeased() {
+        return isLeased;
+    }
+
+    @Override
     public boolean isAwaited() throws FolderException {
         if (!isLeased) {
             return false;

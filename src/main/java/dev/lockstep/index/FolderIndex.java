@@ -248,7 +248,7 @@ public final class FolderIndex implements AutoCloseable {
 
     /// The file's path when folder and catalog last agreed.
     ///
-    /// @return null if the file is set aside, or a directory above it has no record
+    /// @return null if a directory above it has no record
     public @Nullable RelativePath path(IndexRecord record) {
         List<Name> names = new ArrayList<>();
         Spot at = record.spot();

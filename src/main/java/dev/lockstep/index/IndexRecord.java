@@ -27,7 +27,12 @@ public record IndexRecord(
         boolean isSpare,
         Optional<Intent> intent,
         Stamp stamp,
-        boolean isSettled) {
+        boolean isSettled, Writer writer) {
+    /// Of a file that no program has open.
+    public IndexRecord(EntryId id, Inode inode, Spot spot, Content content, Revision revision, Attributes attributes, boolean isSpare, Optional<Intent> intent, Stamp stamp, boolean isSettled) {
+        this(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, Writer.NONE);
+    }
+
     /// The spot and the attributes that the file is about to get.
     ///
     /// @param longer the content towards which this node appends to the file
@@ -41,37 +46,41 @@ public record IndexRecord(
         }
         Spot now = seenAt.equals(intent.get().spot()) ? seenAt : spot;
         Attributes then = seen.equals(intent.get().attributes()) ? seen : attributes;
-        return new IndexRecord(id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled);
+        return new IndexRecord(id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled, writer);
     }
 
     public IndexRecord at(Spot other) {
-        return new IndexRecord(id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled);
+        return new IndexRecord(id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord on(Inode other) {
-        return new IndexRecord(id, other, spot, content, revision, attributes, isSpare, intent, stamp, isSettled);
+        return new IndexRecord(id, other, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord holding(Content other, Revision otherRevision) {
-        return new IndexRecord(id, inode, spot, other, otherRevision, attributes, isSpare, intent, stamp, isSettled);
+        return new IndexRecord(id, inode, spot, other, otherRevision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord with(Attributes other) {
-        return new IndexRecord(id, inode, spot, content, revision, other, isSpare, intent, stamp, isSettled);
+        return new IndexRecord(id, inode, spot, content, revision, other, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord seen(Stamp other, boolean isOtherSettled) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, other, isOtherSettled);
+        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, other, isOtherSettled, writer);
+    }
+
+    public IndexRecord openBy(Writer other) {
+        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
     }
 
     /// The same file, holding another entry.
     public IndexRecord being(EntryId other, Revision now, boolean asSpare) {
         return new IndexRecord(
-                other, inode, spot, content, now, attributes, asSpare, Optional.empty(), stamp, isSettled);
+                other, inode, spot, content, now, attributes, asSpare, Optional.empty(), stamp, isSettled, writer);
     }
 
     public IndexRecord spare(boolean becomesSpare) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, becomesSpare, intent, stamp, isSettled);
+        return new IndexRecord(id, inode, spot, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
     }
 
     /// Write the result before renaming the file or changing its attributes.
@@ -85,6 +94,6 @@ public record IndexRecord(
     }
 
     private IndexRecord with(Optional<Intent> next) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, next, stamp, isSettled);
+        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, next, stamp, isSettled, writer);
     }
 }

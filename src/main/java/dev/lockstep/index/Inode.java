@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Inode(long device, long number, long birthNanos, long name) implements Comparable<Inode> {
     /// The folder itself.
     public static final Inode ROOT = new Inode(0, 0, 0, 0);
-    /// The hidden directory for files that wait until their new name is free.
+    /// The directory of staged files. Older builds kept files there until their new name was free.
     public static final Inode ASIDE = new Inode(0, 0, 0, 1);
 
     static final int BYTES = 4 * Long.BYTES;

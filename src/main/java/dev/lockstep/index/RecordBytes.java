@@ -24,6 +24,9 @@ final class RecordBytes {
     private static final byte HAS_LISTS = 8;
     /// The content is last in the record, where older builds do not read.
     private static final byte IS_APPENDING = 16;
+
+    private static final byte IS_MIDWAY = 32;
+    private static final byte IS_OVERTAKEN = 64;
     /// The stored number of a kind is its index here.
     private static final List<Kind> KINDS = List.of(Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK, Kind.SPECIAL);
 
@@ -47,6 +50,8 @@ final class RecordBytes {
         Optional<Content> longer = record.intent().flatMap(IndexRecord.Intent::longer);
         int flags = (record.isSpare() ? IS_SPARE : 0)
                 | (longer.isPresent() ? IS_APPENDING : 0)
+                | (record.writer().isMidway() ? IS_MIDWAY : 0)
+                | (record.writer().isOvertaken() ? IS_OVERTAKEN : 0)
                 | (record.isSettled() ? IS_SETTLED : 0)
                 | (record.intent().isPresent() ? HAS_INTENT : 0)
                 | (record.stamp().lists() == null ? 0 : HAS_LISTS);
@@ -87,7 +92,7 @@ final class RecordBytes {
         boolean isSpare = (flags & IS_SPARE) != 0;
         boolean isSettled = (flags & IS_SETTLED) != 0;
         IndexRecord record =
-                new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled);
+                new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
         return (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
     }
 

@@ -1,12 +1,15 @@
 package dev.lockstep.index;
 
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import org.jspecify.annotations.Nullable;
 
 /// A name in a directory of this disk, taken or free.
 public record Spot(Inode directory, Name name) {
-    public boolean isAside() {
-        return directory.equals(Inode.ASIDE);
+    /// The name that an entry has while it makes way for another one. It stays in the folder, so that changes by
+    /// programs are found.
+    public static Spot aside(Inode directory, EntryId entry) {
+        return new Spot(directory, Name.of("lockstep-moving-" + entry.value()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.lockstep.materialize;
 
+import dev.lockstep.index.Writer;
+import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.GrowingCopies;
 import dev.lockstep.content.OpenContent;
@@ -21,11 +23,11 @@ import dev.lockstep.scan.Observation;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Continues a file in place if its next revision only adds to its end, so that programs which follow the file read
-/// each line once. Owned by the control loop.
+/// Continues a file in place that grew in place on its own node, so that programs which follow the file read each line
+/// once. Owned by the control loop.
 ///
 /// No lease keeps writers out, because it would make their `open` fail. They keep the file, and this node writes with
-/// O_APPEND, so it never overwrites their bytes.
+/// O_APPEND, so it never overwrites their bytes. Nor do they overwrite its bytes unseen: see [Writer#isOvertaken].
 record Appends(FolderIndex index, Observation observation, ContentStore contents) {
     /// An empty file may be a placeholder. It only gets as many bytes as readers see at once: one page.
     private static final int FIRST_BYTES_MAX = 4096;
@@ -39,15 +41,15 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 || !(by.content() instanceof Content.File to)
                 || to.sizeBytes() <= from.sizeBytes()
                 || (from.sizeBytes() == 0 && to.sizeBytes() > FIRST_BYTES_MAX)
-                || !at.isInFolder()
                 || !mayAppend(item, record, by)) {
             return null;
         }
         GrowingCopies.Tail tail;
         FileHandle file;
         try {
-            tail = isSmall(to) ? smallTail(from, to) : contents.growing().next(by.id(), from, to);
-            if (tail == null) {
+            tail = contents.growing().next(by.id(), from, to);
+            tail = tail == null && isSmall(to) ? smallTail(from, to) : tail;
+            if (tail == null || !areWritersKnown(record, at)) {
                 return null;
             }
             file = at.root().openAppend(at.path());
@@ -55,20 +57,27 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
             // For example a read-only file, or a program that is running.
             return null;
         }
+        IndexRecord after;
         try (file) {
-            IndexRecord base = record.resumed(item.spot(), item.attributes());
-            return append(file, item, base, by, tail) ? new StepResult.Done() : new StepResult.Changed(at.path());
+            after = append(file, item, record.resumed(item.spot(), item.attributes()), by, tail);
         }
+        return after != null && record(after, at) ? new StepResult.Done() : new StepResult.Changed(at.path());
     }
 
-    /// Only if no program here wrote to the file last, which leaves mtime and ctime equal. Other names of the file
-    /// must not change, and a set-user-ID program must not get bytes from elsewhere.
+    /// Other names of the file must not change, and a set-user-ID program must not get bytes from elsewhere.
     private static boolean mayAppend(Item item, IndexRecord record, Entry by) {
-        return record.stamp().mtimeNanos() != record.stamp().ctimeNanos()
-                && !record.revision().equals(Revision.NONE)
+        return !record.revision().equals(Revision.NONE)
                 && item.stamp().links() == 1
                 && item.stamp().mode() == by.attributes().mode()
                 && at(item.attributes(), by.attributes().mtimeNanos()).equals(by.attributes());
+    }
+
+    /// False without a lease, and if a program here is in the middle of writing: it wrote last, which leaves mtime and
+    /// ctime equal, and has the file open.
+    private static boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
+        try (ReadLease lease = new ReadLease(at, record.content())) {
+            return lease.isCertain() && !(lease.isBusy() && record.stamp().mtimeNanos() == record.stamp().ctimeNanos());
+        }
     }
 
     /// Also copies the shorter content to the history.
@@ -83,8 +92,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
     }
 
-    /// @return false if a program has changed the file
-    private boolean append(FileHandle file, Item item, IndexRecord base, Entry by, GrowingCopies.Tail tail)
+    /// @return the next record; null if a program has changed the file
+    private @Nullable IndexRecord append(FileHandle file, Item item, IndexRecord base, Entry by, GrowingCopies.Tail tail)
             throws IOException {
         Content.File reached = tail.reached();
         IndexRecord after = reached.equals(by.content())
@@ -93,7 +102,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         index.put(base.appending(by.content()));
         if (!file.stamp().isUnchangedSince(item.stamp())) {
             index.put(base);
-            return false;
+            return null;
         }
         file.write(tail.bytes(), item.stamp().sizeBytes());
         FailPoint.PLACING_APPENDED.pass();
@@ -104,31 +113,51 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 || !now.isAllowedAs(item.stamp())
                 || (isSmall(reached)
                         && !ContentStore.digestOf(file, reached.sizeBytes()).equals(reached.digest()))) {
-            return false;
+            return null;
         }
         // A large file is not read again for the events of this write.
-        index.put(after.seen(now, !isSmall(reached)));
-        observation.settle(item.inode());
-        contents.wasCopied(reached.digest());
+        return after.seen(now, !isSmall(reached));
+    }
+
+    /// A program that opens the file from now on reads the appended bytes.
+    ///
+    /// @return false if a program has changed the file
+    private boolean record(IndexRecord after, Location at) throws IOException {
+        boolean isOpen = ReadLease.isOpen(at, after.content());
+        Stamp now = at.root().stat(at.path());
+        if (now == null || !now.isUnchangedSince(after.stamp())) {
+            return false;
+        }
+        index.put(after.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
+        observation.settle(after.inode());
+        contents.wasCopied(((Content.File) after.content()).digest());
         return true;
     }
 
-    /// After a kill or a full disk: the beginning of the intended content is no edit, and the next plan completes it.
-    StepResult resume(Item item, Location at) throws IOException {
+    /// After a kill, a full disk, or a write by a program. A beginning of the intended content is no edit, and the next
+    /// plan completes it; a file that continues the intended content is an edit of that revision.
+    StepResult resume(Item item, Optional<Entry> current, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
+        boolean isOpen = ReadLease.isOpen(at, item.content());
         Stamp now = at.root().stat(at.path());
         if (record == null || now == null || !now.isUnchangedSince(item.stamp())) {
             return new StepResult.Changed(at.path());
         }
         IndexRecord base = record.resumed(item.spot(), item.attributes());
-        if (record.intent().flatMap(IndexRecord.Intent::longer).orElse(null) instanceof Content.File longer
+        Content intended = record.intent().flatMap(IndexRecord.Intent::longer).orElseThrow();
+        Entry entry = current.filter(one -> one.content().equals(intended)).orElse(null);
+        if (entry != null && item.beginnings().contains(intended)) {
+            base = base.holding(intended, entry.revision()).with(entry.attributes());
+        } else if (intended instanceof Content.File longer
                 && item.content() instanceof Content.File found
                 && found.sizeBytes() > record.stamp().sizeBytes()
                 && begins(longer, found)) {
-            base = base.holding(found, base.revision())
-                    .with(at(base.attributes(), item.attributes().mtimeNanos()));
+            base = base.holding(found, base.revision()).with(at(base.attributes(), item.attributes().mtimeNanos())).seen(item.stamp(), item.isSettled());
         }
-        index.put(base);
+        index.put(base.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
+        if (isOpen) {
+            observation.see(item.opened());
+        }
         return new StepResult.Done();
     }
 

@@ -17,9 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the path of a [Spot].
-///
-/// @param aside the directory in `state` for [Inode#ASIDE]
-public record Locations(Disk disk, FolderRoot folder, FolderRoot state, RelativePath aside) {
+public record Locations(Disk disk, FolderRoot folder) {
     private static final int DEPTH_MAX = 4096;
 
     /// @return null if a directory above is missing
@@ -27,7 +25,7 @@ public record Locations(Disk disk, FolderRoot folder, FolderRoot state, Relative
         List<Name> names = new ArrayList<>();
         names.add(spot.name());
         Inode directory = spot.directory();
-        while (!directory.equals(Inode.ROOT) && !directory.equals(Inode.ASIDE)) {
+        while (!directory.equals(Inode.ROOT)) {
             Item item = disk.item(directory);
             if (item == null || names.size() > DEPTH_MAX) {
                 return null;
@@ -35,14 +33,7 @@ public record Locations(Disk disk, FolderRoot folder, FolderRoot state, Relative
             names.add(item.spot().name());
             directory = item.spot().directory();
         }
-        if (directory.equals(Inode.ROOT)) {
-            return new Location(folder, new RelativePath(names.reversed()), true);
-        }
-        RelativePath path = aside;
-        for (Name name : names.reversed()) {
-            path = path.child(name);
-        }
-        return new Location(state, path, false);
+        return new Location(folder, new RelativePath(names.reversed()), true);
     }
 
     /// Why nothing can be changed at a spot now; null if it can.
@@ -57,10 +48,10 @@ public record Locations(Disk disk, FolderRoot folder, FolderRoot state, Relative
                 : folder.disks().reason(path);
     }
 
-    /// @return null if it is not in the folder
+    /// @return null if a directory above is missing
     public @Nullable RelativePath path(Spot spot) {
         Location location = of(spot);
-        return location == null || !location.isInFolder() ? null : location.path();
+        return location == null ? null : location.path();
     }
 
     /// Whether a directory holds only files that are never replicated, such as sockets.

@@ -33,13 +33,9 @@ record Moves(
         Staging staging,
         Function<Step.Create, StepResult> place) {
 
-    StepResult setAside(Item item, Location at) throws IOException {
-        // Directories that are set aside are not scanned: a file that was never read would stay hidden.
-        if (ReadLease.isOpen(at, item.content()) || observation.holdsUnread(item.inode())) {
-            return new StepResult.Busy(at.path());
-        }
+    StepResult setAside(Item item, Inode directory, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
-        return record == null ? changed(at) : move(item, new Spot(Inode.ASIDE, Name.of("aside-" + record.id())), at);
+        return record == null ? changed(at) : move(item, Spot.aside(directory, record.id()), at);
     }
 
     StepResult move(Item item, Spot to, Location at) throws IOException {
@@ -152,7 +148,7 @@ record Moves(
             index.put(one);
             index.put(two);
             if (refused.errno() == Errno.OTHER_DEVICE || refused.errno() == Errno.UNSUPPORTED) {
-                return setAside(other, target);
+                return setAside(other, other.spot().directory(), target);
             }
             throw refused;
         }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A read lease on a file. Until it is closed, a program that opens the file for writing is blocked, or gets
 /// EAGAIN if it opens without blocking. So take a lease on a file under its own name only if the file is about to
-/// be moved or removed, or was open before. Where the system refuses leases, open files are not detected: see
-/// docs/open-files.md.
+/// be moved or removed, or was open before. Where the system refuses leases, open files may go unnoticed: see
+/// [DoubtfulFiles].
 final class ReadLease implements AutoCloseable {
     private final Content content;
     private final @Nullable FileHandle file;
@@ -30,17 +30,27 @@ final class ReadLease implements AutoCloseable {
     /// The state of a file that was taken out of the folder.
     enum State {
         AS_EXPECTED,
+        /// It seems as expected, but it is too large to be read at once, or there is no lease: see [DoubtfulFiles].
+        DOUBTFUL,
         /// A program has it open for writing.
         OPEN,
-        CHANGED
+        CHANGED;
+
+        boolean mayStayOut() {
+            return this == AS_EXPECTED || this == DOUBTFUL;
+        }
     }
 
     /// @param at outside the folder, where no program opens the file by its name
     static State stateOf(Location at, Content content) throws IOException {
         try (ReadLease lease = new ReadLease(at, content)) {
-            return lease.isBusy
-                    ? State.OPEN
-                    : lease.hasBlockedWriter() || !lease.isAsExpected() ? State.CHANGED : State.AS_EXPECTED;
+            if (lease.isBusy) {
+                return State.OPEN;
+            }
+            if (!lease.isAsExpected() || lease.hasBlockedWriter()) {
+                return State.CHANGED;
+            }
+            return lease.isCertain() && !isLarge(content) ? State.AS_EXPECTED : State.DOUBTFUL;
         }
     }
 
@@ -81,6 +91,15 @@ final class ReadLease implements AutoCloseable {
         return isBusy;
     }
 
+    /// False if the system has refused the lease: a program may have the file open unnoticed.
+    boolean isCertain() {
+        return isBusy || file == null || file.isLeased();
+    }
+
+    private static boolean isLarge(Content content) {
+        return content instanceof Content.File file && file.sizeBytes() > Staging.PROMPT_BYTES_MAX;
+    }
+
     /// Whether a program is blocked while opening the file for writing.
     boolean hasBlockedWriter() throws IOException {
         return file != null && file.isAwaited();
@@ -91,7 +110,7 @@ final class ReadLease implements AutoCloseable {
     private boolean isAsExpected() {
         if (file == null
                 || !(content instanceof Content.File expected)
-                || expected.sizeBytes() > SmallContents.EACH_BYTES_MAX) {
+                || isLarge(content)) {
             return true;
         }
         try {

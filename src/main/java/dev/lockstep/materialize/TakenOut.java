@@ -57,6 +57,22 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         }
     }
 
+    /// Like [#keep] for a file that the last run left behind; done on return.
+    void keepNow(Content.File old, Location file) throws IOException {
+        if (file.directory().equals(beside)) {
+            contents.keepDisplaced(old.digest(), file.path());
+        } else {
+            copy(old, file);
+        }
+    }
+
+    /// Puts a file into the history that keeps its name, too.
+    ///
+    /// @return false if it has to be copied instead
+    boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
+        return stamp.links() == 1 && file.directory().equals(beside) && contents.files().linkUnverified(old.digest(), file.path());
+    }
+
     /// Like [#keep], but deletes the file if this node has its content elsewhere: in most cases the entry has it.
     void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
         if (content instanceof Content.File old && contents.stands(old.digest())) {

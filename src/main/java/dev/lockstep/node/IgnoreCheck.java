@@ -81,7 +81,7 @@ public final class IgnoreCheck {
 
     private @Nullable String generatedBy(RelativePath path) throws IOException {
         GeneratedFiles generated = generated();
-        if (!generated.contains(path, new Content.File(Digest.of(Bytes.EMPTY), 0))) {
+        if (!generated.contains(path, new Content.File(Digest.of(Bytes.EMPTY), 0), name -> catalog.read(view -> view.find(path.parent().child(name))).isPresent())) {
             return null;
         }
         return generated

@@ -125,7 +125,7 @@ public final class LastRun {
 
     /// The facts about the previous run that the replica needs.
     PreviousRun previousRun() {
-        return new PreviousRun(syncedIndex(), wasKilled, powerLoss);
+        return new PreviousRun(syncedIndex(), wasKilled, durableNanos(), powerLoss);
     }
 
     long syncedIndex() {

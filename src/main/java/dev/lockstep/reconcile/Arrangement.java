@@ -1,5 +1,6 @@
 package dev.lockstep.reconcile;
 
+import java.util.LinkedHashMap;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -16,9 +17,19 @@ import java.util.Set;
 ///
 /// A plan renames each file at most once; the next plan starts from the result. No cycle blocks: of directories
 /// that are to move into each other the innermost can move, and in any other cycle one file is set aside.
+///
+/// Names are exchanged, so that none is ever missing. The files of a [dev.lockstep.model.Rotation] are renamed from the free
+/// end of their chain instead, as on their own node: a follower would read each file that passes through the log's name.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
+
+    /// Before the other steps: a directory has its new name before a part of the old one is carried over.
+    private final List<Step> exchanges = new ArrayList<>();
+
+    /// Rotated files by their next name.
+    private final Map<Spot, Item> rotated = new LinkedHashMap<>();
+
     private final List<Item> removed = new ArrayList<>();
     private final Set<Inode> used = new HashSet<>();
     private final Map<Inode, Boolean> claimedDirectories = new HashMap<>();
@@ -34,15 +45,21 @@ final class Arrangement {
         Item occupant = target == null ? null : trees.disk().at(target);
         if (target != null && occupant == null && !trees.undecided().contains(target)) {
             steps.add(new Step.Create(entry, target));
-        } else if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant)) {
+        } else if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
             // It may belong inside the directory that is to take its name, and could not move before.
-            setAside(occupant);
+            setAside(occupant, occupant);
         }
     }
 
-    /// Exchanges the item with a file that has the target name, so that neither name is ever missing. A file that
-    /// is to be removed is then removed under the other name.
     void move(Item item, Spot target) {
+        if (!trees.isRotated(item) || rotated.putIfAbsent(target, item) != null) {
+            rename(item, target);
+        }
+    }
+
+    /// Exchanges the item with a file that has the target name. A file that is to be removed is then removed under the
+    /// other name.
+    private void rename(Item item, Spot target) {
         Item occupant = trees.disk().at(target);
         boolean isBlocked = occupant == null && isClaimed(item.spot());
         if (trees.isWithin(target, item) || used.contains(item.inode()) || isBlocked) {
@@ -53,15 +70,51 @@ final class Arrangement {
             steps.add(new Step.Move(item, target));
         } else if (trees.isWithin(item.spot(), occupant)) {
             if (trees.isPlaceAgreed(occupant)) {
-                setAside(item);
+                setAside(item, occupant);
             }
         } else if (trees.isUntouched(occupant)
                 && (trees.isAlive(occupant)
-                        || (isDeleted(occupant) && !item.spot().isAside()))
+                        || isDeleted(occupant))
                 && used.add(occupant.inode())) {
             used.add(item.inode());
-            steps.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant)));
+            exchanges.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant)));
         }
+    }
+
+    /// A chain that ends at a rotated file which has yet to grow waits for it.
+    private void rotate() {
+        Map<Spot, Spot> targets = new HashMap<>();
+        rotated.forEach((target, item) -> targets.put(item.spot(), target));
+        Map<Spot, Item> cycles = new LinkedHashMap<>(rotated);
+        rotated.forEach((end, last) -> {
+            if (!targets.containsKey(end)) {
+                boolean isFree = leave(last, end);
+                cycles.remove(end);
+                Spot free = last.spot();
+                for (Item next = cycles.remove(free); next != null; next = cycles.remove(free)) {
+                    isFree = isFree && used.add(next.inode()) && steps.add(new Step.Move(next, free));
+                    free = next.spot();
+                }
+            }
+        });
+        cycles.forEach((target, item) -> rename(item, target));
+    }
+
+    /// Moves the last file of a chain. If it is to replace a deleted one, it is exchanged with that from aside.
+    ///
+    /// @return whether its name is free after this plan
+    private boolean leave(Item last, Spot end) {
+        Item occupant = trees.disk().at(end);
+        if (occupant == null) {
+            return used.add(last.inode()) && steps.add(new Step.Move(last, end));
+        }
+        if (isDeleted(occupant)) {
+            return setAside(last, occupant);
+        }
+        if (!trees.isRotated(occupant)) {
+            rename(last, end);
+        }
+        return false;
     }
 
     private boolean isDeleted(Item item) {
@@ -76,17 +129,18 @@ final class Arrangement {
                 ? null
                 : trees.index().main(entry.id());
         Item next = record == null ? null : trees.disk().item(record.inode());
-        return next != null && !next.spot().equals(spot) && !next.spot().isAside() && trees.isUntouched(next);
+        return next != null && !next.spot().equals(spot) && trees.isUntouched(next);
     }
 
-    void change(Item item, Entry to) {
+    /// @param isGrown see [Step.Replace]
+    void change(Item item, Entry to, boolean isGrown) {
         // A rename by a user is committed first: the replacement would get the old name.
         if (!trees.isPlaceAgreed(item) || !used.add(item.inode())) {
             return;
         }
         // Setting attributes would change the file's other hard links, too: a copy replaces this one.
         boolean isSame = item.content().equals(to.content()) && item.inode().name() == 0;
-        steps.add(isSame ? new Step.SetAttributes(item, to.attributes()) : new Step.Replace(item, to));
+        steps.add(isSame ? new Step.SetAttributes(item, to.attributes()) : new Step.Replace(item, to, isGrown));
     }
 
     void remove(Item item) {
@@ -95,6 +149,8 @@ final class Arrangement {
 
     /// Removes a directory after its files, and only if nothing else is in it.
     List<Step> steps() {
+        rotate();
+        steps.addAll(0, exchanges);
         Set<Inode> gone = new HashSet<>();
         removed.sort(
                 Comparator.comparingInt((Item one) -> trees.above(one.spot()).size())
@@ -123,9 +179,13 @@ final class Arrangement {
                                 .anyMatch(one -> one != null && isClaimed(one.spot())));
     }
 
-    private void setAside(Item item) {
-        if (!item.spot().isAside() && used.add(item.inode())) {
-            steps.add(new Step.SetAside(item));
-        }
+    /// @param beside has the contested name
+    private boolean setAside(Item item, Item beside) {
+        IndexRecord record = trees.index().record(item.inode());
+        Inode directory = beside.spot().directory();
+        return record != null
+                && !item.spot().equals(Spot.aside(directory, record.id()))
+                && used.add(item.inode())
+                && steps.add(new Step.SetAside(item, directory));
     }
 }

@@ -39,6 +39,9 @@ final class Arrivals {
     /// For each directory, the time of the oldest change in or below it that the cluster lacks; empty until a link
     /// asks.
     private final Map<Inode, Long> changed = new HashMap<>();
+    /// Like [#first], but a missing file counts with its revision.
+    private final Map<EntryId, Long> firstCommitted = new HashMap<>();
+
     private boolean isAnyAwaited;
 
     /// @param lacking entries that may not be in the folder yet
@@ -67,15 +70,21 @@ final class Arrivals {
         Optional<Entry> target =
                 path == null ? Optional.empty() : target(path, text).flatMap(trees.catalog()::find);
         return target.isPresent()
-                && isAwaited(target.get().id(), link.revision().logIndex());
+                && isAwaited(first, target.get().id(), link.revision().logIndex());
     }
 
+    /// Whether the directory lacks a revision that was committed up to a log index. Later ones do not count: others may
+    /// be adding files all the time.
     boolean isAwaited(EntryId directory, long logIndex) {
+        return isAwaited(firstCommitted, directory, logIndex);
+    }
+
+    private boolean isAwaited(Map<EntryId, Long> lowest, EntryId directory, long logIndex) {
         if (first.isEmpty() && lacking.size() <= LACKING_MAX) {
             first.put(EntryId.ROOT, Long.MAX_VALUE);
             lacking.forEach(this::enter);
         }
-        boolean isAwaited = lacking.size() > LACKING_MAX || first.getOrDefault(directory, Long.MAX_VALUE) <= logIndex;
+        boolean isAwaited = lacking.size() > LACKING_MAX || lowest.getOrDefault(directory, Long.MAX_VALUE) <= logIndex;
         isAnyAwaited |= isAwaited;
         return isAwaited;
     }
@@ -91,9 +100,13 @@ final class Arrivals {
         if (isThere) {
             return;
         }
-        long logIndex = record == null ? 0 : entry.revision().logIndex();
-        for (Entry at = entry; at != null && first.getOrDefault(at.id(), Long.MAX_VALUE) > logIndex; ) {
-            first.put(at.id(), logIndex);
+        enter(first, entry, record == null ? 0 : entry.revision().logIndex());
+        enter(firstCommitted, entry, entry.revision().logIndex());
+    }
+
+    private void enter(Map<EntryId, Long> lowest, Entry entry, long logIndex) {
+        for (Entry at = entry; at != null && lowest.getOrDefault(at.id(), Long.MAX_VALUE) > logIndex; ) {
+            lowest.put(at.id(), logIndex);
             at = trees.entry(at.parent());
         }
     }

@@ -5,7 +5,7 @@ import dev.lockstep.index.Spot;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// The folder as last scanned: without its root, with the files that were set aside.
+/// The folder as last scanned: without its root.
 public interface Disk {
     @Nullable
     Item item(Inode inode);

@@ -4,11 +4,13 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.index.Writer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Revision;
 import java.util.Optional;
+import java.util.Set;
 
 /// One file, symlink or directory as last scanned.
 ///
@@ -17,28 +19,33 @@ import java.util.Optional;
 /// @param stamp      of the file when it was read
 /// @param isSettled  see [IndexRecord]
 /// @param isRead     false while a program writes the file, or while a long one is being read
-public record Item(
-        Inode inode,
-        Spot spot,
-        Content content,
-        Attributes attributes,
-        Stamp stamp,
-        boolean isSettled,
-        boolean isRead) {
+/// @param isOpen     whether a program is known to have had it open for writing when it was read
+/// @param beginnings those of its recorded and proposed contents that it continues
+public record Item(Inode inode, Spot spot, Content content, Attributes attributes, Stamp stamp, boolean isSettled, boolean isRead, boolean isOpen, Set<Content> beginnings) {
+    public Item {
+        beginnings = Set.copyOf(beginnings);
+    }
+
     public static Item of(IndexRecord record) {
-        return new Item(
-                record.inode(),
-                record.spot(),
-                record.content(),
-                record.attributes(),
-                record.stamp(),
-                record.isSettled(),
-                true);
+        return new Item(record.inode(), record.spot(), record.content(), record.attributes(), record.stamp(), record.isSettled(), true, record.writer().isOpen(), Set.of());
+    }
+
+    public Item opened() {
+        return new Item(inode, spot, content, attributes, stamp, isSettled, isRead, true, beginnings);
+    }
+
+    /// Whether the record says all that was observed.
+    public boolean isAs(IndexRecord record) {
+        return record.intent().isEmpty() && of(record).equals(new Item(inode, spot, content, attributes, stamp, isSettled, isRead, isOpen, Set.of()));
     }
 
     /// The index record of this file as a revision of the entry.
     public IndexRecord record(EntryId entry, Revision revision, boolean isSpare) {
-        return new IndexRecord(
-                entry, inode, spot, content, revision, attributes, isSpare, Optional.empty(), stamp, isSettled);
+        return new IndexRecord(entry, inode, spot, content, revision, attributes, isSpare, Optional.empty(), stamp, isSettled, isOpen ? Writer.MIDWAY : Writer.NONE);
+    }
+
+    /// Whether it is the recorded file, and programs have only added to its end.
+    public boolean hasGrownFrom(IndexRecord base) {
+        return stamp.isSameInode(base.stamp()) && beginnings.contains(base.content());
     }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.index.Writer;
+import java.util.EnumSet;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
@@ -39,6 +41,9 @@ final class ProposalSteps {
     private final SequencedSet<Item> created = new LinkedHashSet<>();
     private final List<Step> edited = new ArrayList<>();
 
+    /// Of moved files. Committed with the move: other nodes append before they rename.
+    private final Map<EntryId, Step.ProposedChange> grown = new HashMap<>();
+
     ProposalSteps(Trees trees) {
         this.trees = trees;
     }
@@ -57,7 +62,21 @@ final class ProposalSteps {
     }
 
     void edit(IndexRecord record, Item item) {
-        edited.add(propose(put(Optional.of(record.id()), record.revision(), item)));
+        boolean isContinued = item.beginnings().contains(record.content());
+        boolean isOvertaken = record.writer().isOvertaken();
+        Revision base = isOvertaken && !isContinued ? Revision.NONE : record.revision();
+        IndexRecord agreed = item.record(record.id(), base, false).openBy(item.isOpen() ? new Writer(true, isOvertaken && isContinued) : Writer.NONE);
+        Step.ProposedChange put = new Step.ProposedChange(put(Optional.of(record.id()), base, item, item.hasGrownFrom(record)), List.of(agreed));
+        if (item.hasGrownFrom(record) && moved.containsKey(record.id())) {
+            grown.put(record.id(), put);
+        } else {
+            edited.add(propose(put));
+        }
+    }
+
+    /// The writer has closed the file, and the recorded content is all that it wrote.
+    void finish(IndexRecord record) {
+        edited.add(propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
     }
 
     /// Names only the attributes that changed: another node may set the others at the same time.
@@ -184,7 +203,8 @@ final class ProposalSteps {
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparingInt(one -> depth(one.spot())))
                 .toList();
-        made.forEach(one -> changes.add(put(Optional.empty(), Revision.NONE, one)));
+        made.forEach(one -> changes.add(creation(one)));
+        order.stream().map(one -> grown.get(one.id())).filter(Objects::nonNull).forEach(changes::add);
         made.forEach(created::remove);
         if (!changes.isEmpty()) {
             steps.add(new Step.Propose(changes));
@@ -272,7 +292,7 @@ final class ProposalSteps {
             boolean isKnown = directory.equals(Inode.ROOT) || trees.index().record(directory) != null;
             Group group = isKnown ? new Group() : groups.get(directory);
             if (group != null && group.hasRoomFor(item)) {
-                group.add(item, put(Optional.empty(), Revision.NONE, item));
+                group.add(item, creation(item));
                 groups.put(item.inode(), group);
                 if (isKnown) {
                     steps.add(new Step.Propose(group.changes));
@@ -281,16 +301,22 @@ final class ProposalSteps {
         }
     }
 
-    private Step.ProposedChange put(Optional<EntryId> entry, Revision base, Item item) {
-        Place place = trees.place(item.spot());
-        Change put = new Change.Put(place, entry, base, item.content(), item.attributes());
-        // A change whose condition does not hold would be proposed again and again.
-        if (trees.generated().contains(place.path(), item.content())
-                && resident(item.spot()).equals(entry.orElse(EntryId.ROOT))
-                && place.ancestors().stream().allMatch(step -> !step.isKnown() || trees.entry(step.id()) != null)) {
-            put = new Change.Conditional(List.of(new Change.Expected(place, entry, base)), List.of(put));
+    private Step.ProposedChange creation(Item item) {
+        return new Step.ProposedChange(put(Optional.empty(), Revision.NONE, item, false), List.of(item.record(EntryId.ROOT, Revision.NONE, false)));
+    }
+
+    private Change put(Optional<EntryId> entry, Revision base, Item item, boolean isGrown) {
+        Set<Change.Mark> marks = EnumSet.noneOf(Change.Mark.class);
+        if (isGrown) {
+            marks.add(Change.Mark.GROWN);
         }
-        return new Step.ProposedChange(put, List.of(item.record(entry.orElse(EntryId.ROOT), base, false)));
+        if (item.isOpen()) {
+            marks.add(Change.Mark.UNFINISHED);
+        }
+        if (trees.isGenerated(item)) {
+            marks.add(Change.Mark.GENERATED);
+        }
+        return new Change.Put(trees.place(item.spot()), entry, base, item.content(), item.attributes(), marks);
     }
 
     private static Step propose(Step.ProposedChange proposed) {

@@ -1,5 +1,7 @@
 package dev.lockstep.reconcile;
 
+import java.util.Optional;
+import dev.lockstep.model.Content;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -14,13 +16,17 @@ public final class ProposedFiles {
     private final Map<Inode, Integer> files = new HashMap<>();
     private final Map<Spot, Integer> names = new HashMap<>();
 
+    private final Map<Inode, Content> contents = new HashMap<>();
+
     /// @param agreed the records of one change
     public void add(List<IndexRecord> agreed) {
         count(agreed, 1);
+        agreed.forEach(one -> contents.put(one.inode(), one.content()));
     }
 
     public void remove(List<IndexRecord> agreed) {
         count(agreed, -1);
+        agreed.stream().map(IndexRecord::inode).filter(file -> !files.containsKey(file)).forEach(contents::remove);
     }
 
     private void count(List<IndexRecord> records, int by) {
@@ -40,6 +46,11 @@ public final class ProposedFiles {
 
     public boolean contains(Spot name) {
         return names.containsKey(name);
+    }
+
+    /// The content that the file's record has once its changes are decided.
+    public Optional<Content> content(Inode file) {
+        return Optional.ofNullable(contents.get(file));
     }
 
     public Set<Inode> files() {

@@ -1,5 +1,8 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.index.Writer;
+import dev.lockstep.model.Rotation;
+import java.util.Optional;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.folder.GeneratedFiles;
 import dev.lockstep.index.FolderIndex;
@@ -20,7 +23,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares three trees: the catalog (remote), the folder index (base) and the folder (disk). Place, content and
@@ -44,13 +46,18 @@ public final class Reconciler {
     private final Arrangement arrangement;
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
+    private final Predicate<EntryId> open;
     /// Entries that this plan has matched with a file.
     private final Set<EntryId> found = new HashSet<>();
+    /// Log indexes of the commits with a move that has to wait. Their other moves wait with it.
+    private final Set<Long> awaitedCommits = new HashSet<>();
+
     private int below;
 
-    private Reconciler(Trees trees, Arrivals arrivals) {
+    private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
         this.trees = trees;
         this.arrivals = arrivals;
+        this.open = open;
         arrangement = new Arrangement(trees);
         proposals = new ProposalSteps(trees);
     }
@@ -88,7 +95,7 @@ public final class Reconciler {
             Predicate<EntryId> open,
             Bytes folder) {
         Trees trees = new Trees(catalog, new HashMap<>(), index, disk, undecided, generated, new HashMap<>());
-        Reconciler reconciler = new Reconciler(trees, new Arrivals(trees, lacking, open, dirty.files(), folder));
+        Reconciler reconciler = new Reconciler(trees, new Arrivals(trees, lacking, open, dirty.files(), folder), open);
         dirty.entries().forEach(reconciler::add);
         dirty.files().forEach(reconciler::add);
         return new Plan(reconciler.plan(), reconciler.left(), reconciler.arrivals.isAnyAwaited());
@@ -115,6 +122,7 @@ public final class Reconciler {
             // decided first.
             return trees.undecided().isEmpty() ? replaced : List.of();
         }
+        dirty.files().forEach(this::noteAwaitedExchange);
         dirty.files().forEach(this::compare);
         dirty.files().forEach(this::compareNew);
         dirty.entries().stream()
@@ -182,8 +190,9 @@ public final class Reconciler {
         return item != null
                 && entry != null
                 && !trees.undecided().contains(record.inode())
-                && item.isRead()
-                && record.equals(item.record(entry.id(), entry.revision(), false))
+                && item.isAs(record)
+                && record.revision().equals(entry.revision())
+                && !record.isSpare()
                 && item.spot().equals(trees.target(entry))
                 && item.content().equals(entry.content())
                 && item.attributes().equals(entry.attributes());
@@ -219,6 +228,7 @@ public final class Reconciler {
                 || (!item.content().isDirectory()
                         && trees.disk().item(before.inode()) == null
                         && !trees.isPlaceAgreed(item)
+                        && !Rotation.is(own.spot().name(), item.spot().name())
                         && trees.disk().at(own.spot()) == null
                         && agreed != null
                         && agreed.id().equals(before.id()));
@@ -230,6 +240,7 @@ public final class Reconciler {
         return item == null
                 || (!item.content().isDirectory()
                         && !item.spot().equals(record.spot())
+                        && !Rotation.is(record.spot().name(), item.spot().name())
                         && trees.index().at(item.spot()) == null
                         && trees.entryAt(item.spot()) == null);
     }
@@ -263,17 +274,10 @@ public final class Reconciler {
         return trees.above(item.spot()).stream().noneMatch(trees.undecided()::contains);
     }
 
-    /// The entry under the item's name, if the folder lacks it and the item has the same content or is
-    /// generated.
+    /// The entry under the item's name, if the folder lacks it and the item has the same content.
     private @Nullable Entry lackingAt(Item item) {
         Entry entry = trees.entryAt(item.spot());
-        boolean isGenerated =
-                entry != null && trees.isGenerated(item) && !entry.content().isDirectory();
-        return entry != null
-                        && isLacking(entry)
-                        && (isGenerated || entry.content().equals(item.content()))
-                ? entry
-                : null;
+        return entry != null && isLacking(entry) && entry.content().equals(item.content()) ? entry : null;
     }
 
     private boolean isLacking(Entry entry) {
@@ -282,8 +286,7 @@ public final class Reconciler {
 
     private void adopt(Entry entry, Item item) {
         found.add(entry.id());
-        Revision revision = item.content().equals(entry.content()) ? entry.revision() : Revision.NONE;
-        rebase(item.record(entry.id(), revision, false));
+        rebase(item.record(entry.id(), entry.revision(), false));
     }
 
     private void rebase(IndexRecord record) {
@@ -305,7 +308,7 @@ public final class Reconciler {
             compareMissing(written, entry);
         } else if (written.intent().flatMap(IndexRecord.Intent::longer).isPresent()) {
             if (item.isRead()) {
-                records.add(new Step.Resume(item));
+                records.add(new Step.Resume(item, Optional.ofNullable(entry)));
             }
         } else if (entry != null
                 && !written.isSpare()
@@ -319,9 +322,16 @@ public final class Reconciler {
             if (!agreed.equals(written)) {
                 rebase(agreed);
             }
+        } else if (item.isRead() && entry != null && isWrittenLate(written, item)) {
+            proposals.edit(written, item);
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
+    }
+
+    /// Whether it is a replaced file that was brought back, because a program has written to it since.
+    private static boolean isWrittenLate(IndexRecord record, Item item) {
+        return item.spot().equals(Spot.aside(record.spot().directory(), record.id())) && !item.content().equals(record.content());
     }
 
     /// Whether a program has renamed its temporary file to the name of a generated one.
@@ -390,26 +400,34 @@ public final class Reconciler {
         } else if (target != null
                 && trees.disk().isComplete()
                 && trees.isUntouched(item)
-                && !isNextAwaited(item, target)) {
+                && !isMoveAwaited(base, item, entry)) {
             arrangement.move(item, target);
         }
         return base;
     }
 
-    /// Whether the item would leave its name to a link that has to wait, or change places with another directory
-    /// while one of them lacks files.
-    private boolean isNextAwaited(Item item, Spot target) {
+    /// Whether the item has to grow first, would leave its name to a link that has to wait, or was moved together with
+    /// a directory that has to.
+    private boolean isMoveAwaited(IndexRecord base, Item item, Entry entry) {
         Entry next = trees.entryAt(item.spot());
-        if (next != null && arrivals.isAwaited(next)) {
-            return true;
+        return (trees.isGrown(base, entry) && !open.test(entry.id()))
+                || (next != null && arrivals.isAwaited(next))
+                || awaitedCommits.contains(entry.changed().logIndex());
+    }
+
+    /// Two directories change places once both have the files that were committed before.
+    private void noteAwaitedExchange(Inode file) {
+        IndexRecord record = trees.index().record(file);
+        Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());
+        Spot target = entry == null ? null : trees.target(entry);
+        Item there = target == null ? null : trees.disk().at(target);
+        IndexRecord other = there == null || there.inode().equals(file) ? null : trees.index().record(there.inode());
+        if (entry != null && other != null && other.content().isDirectory()) {
+            long logIndex = entry.changed().logIndex();
+            if (arrivals.isAwaited(entry.id(), logIndex) || arrivals.isAwaited(other.id(), logIndex)) {
+                awaitedCommits.add(logIndex);
+            }
         }
-        Item other = trees.disk().at(target);
-        return other != null
-                && item.content().isDirectory()
-                && other.content().isDirectory()
-                && Stream.of(item, other)
-                        .map(one -> trees.index().record(one.inode()))
-                        .anyMatch(record -> record != null && arrivals.isAwaited(record.id(), Long.MAX_VALUE - 1));
     }
 
     private IndexRecord compareContent(IndexRecord base, Item item, Entry entry) {
@@ -418,10 +436,6 @@ public final class Reconciler {
         }
         if (item.content().equals(base.content())) {
             return compareAttributes(base, item, entry);
-        }
-        if (!base.revision().equals(entry.revision()) && trees.isGenerated(item)) {
-            // Another node's version was committed first, and replaces this one.
-            return item.record(entry.id(), Revision.NONE, false);
         }
         if (!arrivals.isAhead(item)) {
             proposals.edit(base, item);
@@ -438,11 +452,25 @@ public final class Reconciler {
             proposals.changeAttributes(base, item);
         } else if (!item.content().equals(entry.content()) || !now.equals(agreed)) {
             if (item.content().equals(entry.content()) || !arrivals.isAwaited(entry)) {
-                arrangement.change(item, entry);
+                arrangement.change(item, entry, trees.isGrown(base, entry));
             }
         } else {
-            return base.with(now).seen(item.stamp(), item.isSettled());
+            return compareWriter(base.with(now).seen(item.stamp(), item.isSettled()), item, entry);
         }
         return base;
+    }
+
+    /// A version that was read while its writer had the file open is whole if the writer closes it unchanged.
+    private IndexRecord compareWriter(IndexRecord agreed, Item item, Entry entry) {
+        if (item.isOpen() == agreed.writer().isOpen()) {
+            return agreed;
+        }
+        if (agreed.writer().isMidway() && trees.catalog().provenance(entry).isUnfinished()) {
+            if (agreed.spot().equals(item.spot()) && item.spot().equals(trees.target(entry))) {
+                proposals.finish(agreed.openBy(Writer.NONE));
+            }
+            return agreed;
+        }
+        return agreed.openBy(item.isOpen() ? Writer.MIDWAY : Writer.NONE);
     }
 }

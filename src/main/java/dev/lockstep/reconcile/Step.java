@@ -1,5 +1,6 @@
 package dev.lockstep.reconcile;
 
+import java.util.Optional;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -43,12 +44,16 @@ public sealed interface Step {
     /// Create a file, symlink or directory under a free name.
     record Create(Entry entry, Spot to) implements Step {}
 
-    /// Replace a file by another revision, or append to it. Replacing, [SetAside] and [Remove] wait while a program
+    /// Replace a file by another revision, or append to it. Replacing and [Remove] wait while a program
     /// has the file open for writing.
-    record Replace(Item item, Entry by) implements OnItem {}
+    ///
+    /// @param isGrown whether the file grew in place to that revision on its own node
+    record Replace(Item item, Entry by, boolean isGrown) implements OnItem {}
 
     /// Record how far this node had appended to a file when it was interrupted.
-    record Resume(Item item) implements OnItem {}
+    ///
+    /// @param current the entry; empty if it is deleted
+    record Resume(Item item, Optional<Entry> current) implements OnItem {}
 
     /// Rename to a free name.
     record Move(Item item, Spot to) implements OnItem {}
@@ -57,8 +62,8 @@ public sealed interface Step {
     /// open for writing.
     record Exchange(Item item, Item other, boolean isOtherDeleted) implements OnItem {}
 
-    /// Rename into the hidden directory until the right name is free.
-    record SetAside(Item item) implements OnItem {}
+    /// Rename to [Spot#aside] until the right name is free.
+    record SetAside(Item item, Inode directory) implements OnItem {}
 
     record SetAttributes(Item item, Attributes to) implements OnItem {}
 

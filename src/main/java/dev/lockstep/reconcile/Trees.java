@@ -1,5 +1,7 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.model.Rotation;
+import dev.lockstep.model.Content;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.folder.GeneratedFiles;
 import dev.lockstep.index.FolderIndex;
@@ -58,7 +60,22 @@ record Trees(
 
     /// Whether the first version in the log wins, without a conflict copy.
     boolean isGenerated(Item item) {
-        return generated.contains(place(item.spot()).path(), item.content());
+        return generated.contains(place(item.spot()).path(), item.content(), name -> disk.at(new Spot(item.spot().directory(), name)) != null);
+    }
+
+    /// Whether the entry's file has only grown in place since the recorded revision.
+    boolean isGrown(IndexRecord base, Entry entry) {
+        return base.content() instanceof Content.File from
+                && entry.content() instanceof Content.File to
+                && to.sizeBytes() > from.sizeBytes()
+                && catalog.provenance(entry).continues(base.revision());
+    }
+
+    /// Whether the catalog has the file under the next name of a rotation.
+    boolean isRotated(Item item) {
+        IndexRecord record = index.record(item.inode());
+        Entry entry = record == null ? null : entry(record.id());
+        return entry != null && item.content() instanceof Content.File && target(entry) != null && Rotation.is(item.spot().name(), entry.name());
     }
 
     boolean isAlive(Item item) {
@@ -108,8 +125,7 @@ record Trees(
     }
 
     boolean isReachable(Spot spot) {
-        Inode top = above(spot).getLast();
-        return top.equals(Inode.ROOT) || top.equals(Inode.ASIDE);
+        return above(spot).getLast().equals(Inode.ROOT);
     }
 
     /// Whether a proposal is under way that needs the directory.

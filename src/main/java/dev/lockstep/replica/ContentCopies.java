@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
@@ -56,9 +57,9 @@ final class ContentCopies {
     }
 
     /// Does nothing if the content is being copied already, also from another file.
-    void add(Content.File content, IndexRecord file, RelativePath path) {
+    void add(Content.File content, IndexRecord file, RelativePath path, Optional<RelativePath> grownAt) {
         if (copying.add(content.digest())) {
-            contents.inFolder().propose(content.digest(), path, file.stamp());
+            contents.inFolder().propose(content.digest(), path, file.stamp(), grownAt);
             waiting.add(new Copy(content, file, path));
             copyNext();
         }

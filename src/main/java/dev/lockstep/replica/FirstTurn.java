@@ -11,6 +11,7 @@ final class FirstTurn {
     private final LongConsumer begin;
     private long atNanos = TurnTaker.NEVER;
     private boolean hasBegun;
+    private boolean isCaughtUp;
 
     /// @param begin is called once, with the time
     FirstTurn(LongConsumer begin) {
@@ -24,6 +25,12 @@ final class FirstTurn {
 
     void endWait(long nowNanos) {
         atNanos = nowNanos;
+        isCaughtUp = true;
+    }
+
+    /// Whether the catalog has the commits from before this start.
+    boolean isCaughtUp() {
+        return isCaughtUp;
     }
 
     /// Begins if it is time.

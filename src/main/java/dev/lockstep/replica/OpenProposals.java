@@ -62,7 +62,7 @@ final class OpenProposals implements TurnTaker {
     private final Backlog backlog;
     private final Outcomes records;
 
-    private final ProposedFiles files = new ProposedFiles();
+    private final ProposedFiles files;
 
     private final Deque<List<Step.ProposedChange>> ready = new ArrayDeque<>();
     private final Map<OperationId, Sent> sent = new HashMap<>();
@@ -86,6 +86,7 @@ final class OpenProposals implements TurnTaker {
 
     OpenProposals(
             FolderReplica.Parts parts,
+            ProposedFiles files,
             Observation observation,
             Locations locations,
             SmallContents small,
@@ -98,6 +99,7 @@ final class OpenProposals implements TurnTaker {
         this.catalog = parts.catalog();
         this.index = parts.index();
         this.contents = parts.contents();
+        this.files = files;
         this.observation = observation;
         this.locations = locations;
         this.small = small;
@@ -176,7 +178,8 @@ final class OpenProposals implements TurnTaker {
         proposed.agreed().forEach(this::changed);
     }
 
-    private boolean isContentCopied(Step.ProposedChange proposed) {
+    /// Begins to copy the content of a large file if no majority has it.
+    boolean isContentCopied(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
         if (file == null || !isLarge(file) || copies.isCopied(file)) {
             return true;
@@ -184,7 +187,8 @@ final class OpenProposals implements TurnTaker {
         IndexRecord agreed = proposed.agreed().getFirst();
         RelativePath path = locations.path(agreed.spot());
         if (path != null) {
-            copies.add(file, agreed, path);
+            boolean isGrown = proposed.change() instanceof Change.Put put && put.marks().contains(Change.Mark.GROWN);
+            copies.add(file, agreed, path, Optional.ofNullable(isGrown ? index.record(agreed.inode()) : null).map(index::path));
         }
         return false;
     }
@@ -213,7 +217,7 @@ final class OpenProposals implements TurnTaker {
         if (paths.stream()
                 .anyMatch(path -> FolderRoot.RESERVED.contains(path.names().getFirst()))) {
             requested.decided().complete(Optional.of(new Outcome.Refused("a name that is never replicated")));
-        } else if (isFull() || paths.stream().anyMatch(path -> !scans.isAsRecorded(path, files))) {
+        } else if (isFull() || paths.stream().anyMatch(path -> !scans.isAsRecorded(path))) {
             requested.decided().complete(Optional.empty());
             backlog.planIf(true);
         } else {

@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.materialize.DoubtfulFiles;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.Scans;
@@ -11,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Repairs the damage that the last run left behind: files between folder and state directory, and after a power
-/// loss files that lost their bytes. Owned by the control loop.
+/// loss files that lost their bytes. Also gives [DoubtfulFiles] its turn. Owned by the control loop.
 final class Recovery implements TurnTaker {
     private static final long NANOS_MAX = 60_000_000_000L;
 
@@ -38,7 +39,14 @@ final class Recovery implements TurnTaker {
     }
 
     /// Call this before the loop starts.
-    void after(PowerLoss loss) {
+    void after(PreviousRun before) {
+        if (before.wasKilled()) {
+            proof.doubtPlacedSince(before.syncedNanos());
+        }
+        before.powerLoss().ifPresent(this::after);
+    }
+
+    private void after(PowerLoss loss) {
         proof.doubt(loss.sinceNanos(), loss.beforeNanos());
         afterPowerLoss = repairs.apply(loss);
     }
@@ -61,6 +69,12 @@ final class Recovery implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         leftovers.settleDisks(afterPowerLoss);
+        leftovers.doubtful().step();
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return leftovers.doubtful().restNanos();
     }
 
     /// Marks the damaged files among the dirty ones as outdated, so that the next plan replaces them.

@@ -43,9 +43,8 @@ final class Steps implements TurnTaker {
     private final FolderIndex index;
     private final Observation observation;
     private final Materializer materializer;
-    private final OpenProposals proposals;
+    private final ProposalGate gate;
     private final Scans scans;
-    private final DeletionGuard guard;
     private final FolderRules rules;
     private final ContentStore contents;
     private final Backlog backlog;
@@ -59,9 +58,8 @@ final class Steps implements TurnTaker {
             FolderReplica.Parts parts,
             Observation observation,
             Materializer materializer,
-            OpenProposals proposals,
+            ProposalGate gate,
             Scans scans,
-            DeletionGuard guard,
             FolderRules rules,
             Backlog backlog,
             Attempts attempts,
@@ -72,9 +70,8 @@ final class Steps implements TurnTaker {
         this.contents = parts.contents();
         this.observation = observation;
         this.materializer = materializer;
-        this.proposals = proposals;
+        this.gate = gate;
         this.scans = scans;
-        this.guard = guard;
         this.rules = rules;
         this.backlog = backlog;
         this.attempts = attempts;
@@ -98,8 +95,6 @@ final class Steps implements TurnTaker {
     /// @return whether another plan may find more steps
     boolean run(List<Step> steps, DirtySet dirty) {
         boolean isAny = false;
-        boolean mayDelete = steps.stream().anyMatch(Steps::hasDeletion) && guard.mayDelete();
-        Set<Inode> kept = new HashSet<>();
         List<Step.Create> places = new ArrayList<>();
         for (Step step : steps) {
             if (!(step instanceof Step.Create)) {
@@ -118,63 +113,13 @@ final class Steps implements TurnTaker {
                     dirty.files().add(inode);
                     yield true;
                 }
-                case Step.Propose(List<Step.ProposedChange> group) -> {
-                    boolean mayTake = group.stream()
-                            .flatMap(proposed -> proposed.agreed().stream())
-                            .noneMatch(agreed -> guard.isKept(agreed.spot(), agreed.inode()));
-                    if (mayTake && !isIgnored(group) && (!hasDeletion(step) || (mayDelete && isDeleted(group, kept)))) {
-                        FailPoint.PROPOSING_PLANNED.pass();
-                        proposals.add(group);
-                    }
-                    yield false;
-                }
+                case Step.Propose _ -> false;
                 case Step.OnItem one -> isDue(one) && ended(one, materializer.run(one), dirty);
             };
         }
-        return place(places, dirty) || isAny;
-    }
-
-    /// The ignore rules may be newer than the scan. If they have to be read again, new files wait.
-    private boolean isIgnored(List<Step.ProposedChange> group) {
-        if (!(group.getFirst().change().first() instanceof Change.Put put)
-                || put.entry().isPresent()) {
-            return false;
-        }
-        if (rules.isOutdated()) {
-            scans.now(FolderRules.PATH);
-            return true;
-        }
-        RelativePath path = put.place().path();
-        boolean isIgnored = rules.isAny() && rules.isIgnored(path, put.content().isDirectory());
-        if (isIgnored) {
-            scans.now(path);
-        }
-        return isIgnored;
-    }
-
-    private static boolean hasDeletion(Step step) {
-        return step instanceof Step.Propose(List<Step.ProposedChange> group)
-                && group.stream().anyMatch(Steps::hasDeletion);
-    }
-
-    private static boolean hasDeletion(Step.ProposedChange proposed) {
-        return OpenProposals.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
-    }
-
-    /// Whether all deleted files were on disks that are mounted.
-    ///
-    /// @param kept gains the directories of the others
-    private boolean isDeleted(List<Step.ProposedChange> group, Set<Inode> kept) {
-        boolean isDeleted = true;
-        for (Step.ProposedChange proposed : group) {
-            for (IndexRecord gone : hasDeletion(proposed) ? proposed.agreed() : List.<IndexRecord>of()) {
-                if (kept.contains(gone.inode()) || !guard.isOnItsDisk(gone)) {
-                    isDeleted = false;
-                    kept.add(gone.spot().directory());
-                }
-            }
-        }
-        return isDeleted;
+        isAny |= place(places, dirty);
+        gate.propose(steps);
+        return isAny;
     }
 
     private boolean rebase(IndexRecord record, Inode instead, Set<Inode> dirty) {
@@ -229,7 +174,7 @@ final class Steps implements TurnTaker {
                     dirty.entries().remove(entry.id());
                     return false;
                 }
-                if (step instanceof Step.Replace(Item item, Entry _)) {
+                if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
                     compareOtherNames(item.inode());
                 } else if (step instanceof Step.Remove(Item item)) {
                     compareOtherNames(item.inode());
@@ -286,7 +231,7 @@ final class Steps implements TurnTaker {
     private static @Nullable Entry placing(Step step) {
         return switch (step) {
             case Step.Create(Entry placed, var _) -> placed;
-            case Step.Replace(Item _, Entry by) -> by;
+            case Step.Replace(Item _, Entry by, boolean _) -> by;
             default -> null;
         };
     }
@@ -335,7 +280,7 @@ final class Steps implements TurnTaker {
     private static Object subject(Step step) {
         return switch (step) {
             case Step.Create(Entry entry, var _) -> entry.id();
-            case Step.Replace(Item _, Entry by) -> by.id();
+            case Step.Replace(Item _, Entry by, boolean _) -> by.id();
             case Step.OnItem one -> one.item().inode();
             case Step.Rebase _, Step.Forget _, Step.Propose _ -> step;
         };

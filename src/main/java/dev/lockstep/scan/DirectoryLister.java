@@ -88,6 +88,7 @@ record DirectoryLister(
         boolean isSame = stamp.isUnchangedSince(record.stamp())
                 && Inode.of(stamp, record.spot()).equals(record.inode())
                 && record.intent().isEmpty()
+                && !record.writer().isOpen()
                 && proof.isProof(record, stamp, Cause.SCAN);
         if (isSame) {
             owners.compare(record.attributes(), record.stamp(), record.spot().name());

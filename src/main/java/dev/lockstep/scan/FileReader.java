@@ -1,5 +1,12 @@
 package dev.lockstep.scan;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
@@ -28,37 +35,56 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// The content of a file that did not change while it was read.
     ///
     /// @param bytes the content itself, for small files
-    /// @param isGrown whether it begins with the recorded content; then programs may have appended more meanwhile
-    record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, boolean isGrown) {
+    /// @param beginnings those of the earlier contents that it continues
+    record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> beginnings) {
+        /// Whether programs may have appended to a large file while it was read.
+        boolean isGrown() {
+            return bytes.isEmpty() && isAnyBeginning(beginnings);
+        }
+
         boolean isValidAt(Stamp now) {
-            return now.isUnchangedSince(stamp) || (isGrown && now.isLongerThan(stamp));
+            return now.isUnchangedSince(stamp) || (isGrown() && now.isLongerThan(stamp));
         }
     }
 
     /// @param isUnhinted whether no event reported a change: then a program may be writing through a memory
     ///     mapping, and its later writes must change the stamp
-    /// @param recorded the last content of the file; null if it is new
+    /// @param earlier contents that the file had, and may have grown from
     /// @return null if the file changed meanwhile
     @Nullable
-    StableRead read(RelativePath path, boolean isUnhinted, @Nullable Content recorded) throws IOException {
+    StableRead read(RelativePath path, boolean isUnhinted, Set<Content> earlier) throws IOException {
         try (FileHandle file = root.openRead(path)) {
             Stamp before = file.stampWithLists();
             StableRead read = before.sizeBytes() <= inlineBytesMax
-                    ? readSmall(file, before, isUnhinted)
-                    : readLarge(file, before, isUnhinted, recorded);
+                    ? readSmall(file, before, isUnhinted, shorter(earlier, before))
+                    : readLarge(file, before, isUnhinted, shorter(earlier, before));
             return read != null && read.isValidAt(file.stamp()) ? read : null;
         }
     }
 
-    private static @Nullable StableRead readSmall(FileHandle file, Stamp stamp, boolean isUnhinted) throws IOException {
+    /// Shortest first.
+    private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
+        return earlier.stream()
+                .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes() ? Stream.of(file) : Stream.empty())
+                .sorted(Comparator.comparingLong(Content.File::sizeBytes))
+                .toList();
+    }
+
+    private static boolean isAnyBeginning(Set<Content> beginnings) {
+        return beginnings.stream().anyMatch(one -> one instanceof Content.File file && file.sizeBytes() > 0);
+    }
+
+    private static @Nullable StableRead readSmall(FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
         if (isUnhinted) {
             file.exposeMappedWrites(0, stamp.sizeBytes());
         }
         Bytes content = readWhole(file, (int) stamp.sizeBytes());
-        return content == null
-                ? null
-                : new StableRead(
-                        new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, false);
+        if (content == null) {
+            return null;
+        }
+        Set<Content> beginnings = new HashSet<>();
+        shorter.stream().filter(one -> Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest())).forEach(beginnings::add);
+        return new StableRead(new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, beginnings);
     }
 
     /// @return null if the file has another size
@@ -70,37 +96,39 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         return target.position() == sizeBytes ? Bytes.wrap(Arrays.copyOf(target.array(), sizeBytes)) : null;
     }
 
-    private static @Nullable StableRead readLarge(
-            FileHandle file, Stamp stamp, boolean isUnhinted, @Nullable Content recorded) throws IOException {
+    private static @Nullable StableRead readLarge(FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
         if (isUnhinted) {
             file.beginToSync();
         }
-        long baseBytes =
-                recorded instanceof Content.File base && base.sizeBytes() < stamp.sizeBytes() ? base.sizeBytes() : 0;
-        boolean isGrown = baseBytes > 0;
+        Deque<Content.File> ahead = new ArrayDeque<>(shorter);
+        Set<Content> beginnings = new HashSet<>();
         MessageDigest digester = Digest.digester();
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
         for (long offset = 0; offset < stamp.sizeBytes(); ) {
-            if (isUnhinted && offset % STRETCH_BYTES == 0) {
-                file.exposeMappedWrites(offset, STRETCH_BYTES);
+            while (!ahead.isEmpty() && ahead.getFirst().sizeBytes() == offset) {
+                Content.File one = ahead.removeFirst();
+                if (Digest.finish(Digest.continuing(digester)).equals(one.digest())) {
+                    beginnings.add(one);
+                }
             }
-            long left = (offset < baseBytes ? baseBytes : stamp.sizeBytes()) - offset;
-            int got =
-                    file.read(buffer.clear().limit((int) Math.min(left, BUFFER_BYTES - offset % BUFFER_BYTES)), offset);
+            if (offset % STRETCH_BYTES == 0) {
+                Stamp now = offset == 0 ? stamp : file.stamp();
+                boolean mayHaveGrown = !ahead.isEmpty() || isAnyBeginning(beginnings);
+                if (!now.isUnchangedSince(stamp) && !(mayHaveGrown && now.isLongerThan(stamp))) {
+                    return null;
+                }
+                if (isUnhinted) {
+                    file.exposeMappedWrites(offset, STRETCH_BYTES);
+                }
+            }
+            long left = (ahead.isEmpty() ? stamp.sizeBytes() : ahead.getFirst().sizeBytes()) - offset;
+            int got = file.read(buffer.clear().limit((int) Math.min(left, BUFFER_BYTES - offset % BUFFER_BYTES)), offset);
             if (got < 0) {
                 return null;
             }
             digester.update(buffer.flip());
             offset += got;
-            if (offset == baseBytes) {
-                isGrown = new Content.File(Digest.finish(Digest.continuing(digester)), offset).equals(recorded);
-            }
-            Stamp now = offset % STRETCH_BYTES == 0 ? file.stamp() : stamp;
-            if (!now.isUnchangedSince(stamp) && !(isGrown && now.isLongerThan(stamp))) {
-                return null;
-            }
         }
-        return new StableRead(
-                new Content.File(Digest.finish(digester), stamp.sizeBytes()), Optional.empty(), stamp, isGrown);
+        return new StableRead(new Content.File(Digest.finish(digester), stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
     }
 }

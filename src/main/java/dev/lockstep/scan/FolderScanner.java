@@ -1,5 +1,9 @@
 package dev.lockstep.scan;
 
+import dev.lockstep.model.Attributes;
+import java.util.Optional;
+import java.util.HashSet;
+import java.util.Set;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FileHandle;
@@ -52,6 +56,8 @@ public final class FolderScanner {
     private final IgnoredPaths rules;
     private final long promptBytesMax;
     private final StampProof proof;
+    private final OpenFiles open;
+    private final ProposedFiles undecided;
     private final Consumer<RelativePath> related;
 
     private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
@@ -71,6 +77,7 @@ public final class FolderScanner {
             IgnoredPaths rules,
             long promptBytesMax,
             StampProof proof,
+            ProposedFiles undecided,
             Consumer<RelativePath> related) {
         this.root = root;
         this.disks = root.disks();
@@ -82,6 +89,8 @@ public final class FolderScanner {
         this.reader = new FileReader(root, SmallContents.EACH_BYTES_MAX);
         this.promptBytesMax = promptBytesMax;
         this.proof = proof;
+        this.open = new OpenFiles(root);
+        this.undecided = undecided;
         this.related = related;
     }
 
@@ -99,30 +108,8 @@ public final class FolderScanner {
         SCAN
     }
 
-    /// The result of a comparison.
-    sealed interface ScanResult {
-        /// The observation matches the disk.
-        record Compared() implements ScanResult {}
-
-        /// A file beyond the inline size was read, and programs have only appended to it.
-        ///
-        /// @param isBehind whether they have appended more since
-        record Grown(Inode inode, boolean isBehind) implements ScanResult {}
-
-        /// The file that the last comparison found is missing.
-        record Gone(Inode inode) implements ScanResult {}
-
-        /// A program is writing to the file: compare it again in a moment.
-        record Unsettled() implements ScanResult {}
-
-        /// Read the file with [#readLarge], then compare it again.
-        record Large() implements ScanResult {}
-
-        /// Never replicated.
-        record Unsupported(String reason) implements ScanResult {}
-
-        /// It cannot be read now.
-        record Unreadable(String reason) implements ScanResult {}
+    OpenFiles openFiles() {
+        return open;
     }
 
     DirectoryLister lister() {
@@ -159,12 +146,12 @@ public final class FolderScanner {
             boolean isEdited = record == null || !stamp.isUnchangedSince(record.stamp());
             // Keeps an earlier edit, which may have been proposed already.
             if (isEdited && !observation.isDiffering(inode)) {
-                see(inode, spot, UNREAD, stamp, false, false);
+                seeUnread(inode, spot, stamp);
             }
             Item item = observation.item(inode);
             boolean isNew = record == null && index.at(spot) == null && item != null && !item.isRead();
-            boolean isLock = LockFiles.isOne(path.name(), UNREAD);
-            return isNew && !isLock && (isWritten || (stamp.sizeBytes() == 0 && mayBeOpen(path, stamp)))
+            boolean isKeptOpen = LockFiles.isOne(path.name(), UNREAD) || open.isRotated(path);
+            return isNew && !isKeptOpen && (isWritten || (stamp.sizeBytes() == 0 && mayBeOpen(path, stamp)))
                     ? new ScanResult.Unsettled()
                     : new ScanResult.Compared();
         });
@@ -273,7 +260,7 @@ public final class FolderScanner {
                 yield compareDirectory(path, inode, spot, stamp);
             }
             case SYMLINK -> {
-                see(inode, spot, new Content.Symlink(root.readlink(path)), stamp, true, true);
+                see(inode, spot, new Content.Symlink(root.readlink(path)), stamp);
                 yield new ScanResult.Compared();
             }
             case FILE, SPECIAL -> compareFile(path, inode, spot, stamp, cause);
@@ -323,7 +310,7 @@ public final class FolderScanner {
                 && record.stamp().lists() != null
                 && stamp.isSameInode(record.stamp())
                 && stamp.isAllowedAs(record.stamp());
-        see(inode, spot, new Content.Directory(), record != null && isSame ? record.stamp() : stamp, true, true);
+        see(inode, spot, new Content.Directory(), record != null && isSame ? record.stamp() : stamp);
         return new ScanResult.Compared();
     }
 
@@ -340,7 +327,9 @@ public final class FolderScanner {
                 // A change of access control lists while this node placed the file shows only in an event: read
                 // them again.
                 Stamp known = cause == Cause.EVENT && !record.isSettled() ? stamp : record.stamp();
-                see(inode, spot, record.content(), withLists(path, known), record.isSettled(), true);
+                Stamp listed = withLists(path, known);
+                boolean isOpen = record.writer().isOpen() && open.isOpen(path, stamp, true);
+                see(new Item(inode, spot, record.content(), attributes(inode, spot, listed), listed, record.isSettled(), true, isOpen, Set.of()));
                 return new ScanResult.Compared();
             }
             if (proof.isChangedThisTick(stamp)) {
@@ -350,36 +339,55 @@ public final class FolderScanner {
         Item known = observation.item(inode);
         boolean isKnown =
                 known != null && known.isRead() && known.spot().equals(spot) && stamp.isUnchangedSince(known.stamp());
-        if (known != null && isKnown && record == null && known.isSettled()) {
+        if (known != null && isKnown && record == null && known.isSettled() && !known.isOpen()) {
             return new ScanResult.Compared();
         }
         if (!isKnown && proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes()))) {
-            see(inode, spot, UNREAD, stamp, false, false);
+            seeUnread(inode, spot, stamp);
             return new ScanResult.Unsettled();
         }
         StableRead read = readFiles.remove(path);
         if (read == null || !read.isValidAt(stamp)) {
             if (stamp.sizeBytes() > promptBytesMax) {
-                see(inode, spot, UNREAD, stamp, false, false);
-                return new ScanResult.Large();
+                seeUnread(inode, spot, stamp);
+                return new ScanResult.Large(earlier(inode, spot));
             }
             read = reader.read(
-                    path, cause != Cause.WRITTEN && record != null, record == null ? null : record.content());
+                    path, cause != Cause.WRITTEN && record != null, earlier(inode, spot));
         }
         if (read == null) {
-            see(inode, spot, UNREAD, stamp, false, false);
+            seeUnread(inode, spot, stamp);
             return new ScanResult.Unsettled();
         }
         FailPoint.SCANNING_READ.pass();
         Digest digest = read.content().digest();
-        if (record == null || !record.content().equals(read.content())) {
+        boolean isEdited = record == null || !record.content().equals(read.content());
+        if (isEdited) {
             read.bytes().ifPresent(bytes -> contents.add(path, digest, bytes));
         }
-        see(inode, spot, read.content(), read.stamp(), !proof.isChangedThisTick(stamp), true);
+        boolean isSuspected = (known != null && known.isOpen()) || (record != null && (record.writer().isOpen() || (isEdited && cause == Cause.SCAN)));
+        boolean isOpen = stamp.isLongerThan(read.stamp()) || ((isEdited || isSuspected) && open.isOpen(path, stamp, isSuspected));
+        see(new Item(inode, spot, read.content(), attributes(inode, spot, read.stamp()), read.stamp(), !proof.isChangedThisTick(stamp), true, isOpen, read.beginnings()));
         compareOtherNames(inode, read.stamp());
         return read.isGrown()
                 ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()))
                 : new ScanResult.Compared();
+    }
+
+    /// The contents that may be the base of the file's next edit.
+    private Set<Content> earlier(Inode inode, Spot spot) {
+        Set<Content> earlier = new HashSet<>();
+        Optional<IndexRecord> base = Optional.ofNullable(base(inode, spot));
+        base.map(IndexRecord::content).ifPresent(earlier::add);
+        base.flatMap(IndexRecord::intent).flatMap(IndexRecord.Intent::longer).ifPresent(earlier::add);
+        undecided.content(inode).ifPresent(earlier::add);
+        return earlier;
+    }
+
+    /// The record of the file, or of the one that it was saved over.
+    private @Nullable IndexRecord base(Inode inode, Spot spot) {
+        IndexRecord record = index.record(inode);
+        return record != null ? record : index.at(spot);
     }
 
     /// How long a file without an event must be unchanged before it is read, because a program may be writing to
@@ -404,15 +412,25 @@ public final class FolderScanner {
         }
     }
 
-    private void see(Inode inode, Spot spot, Content content, Stamp stamp, boolean isSettled, boolean isRead) {
-        IndexRecord record = index.record(inode);
-        IndexRecord base = record != null ? record : index.at(spot);
-        var attributes = base == null
-                ? owners.attributesOf(stamp, null, null)
-                : owners.attributesOf(stamp, base.attributes(), base.stamp());
-        observation.see(new Item(inode, spot, content, attributes, stamp, isSettled, isRead));
+    private void seeUnread(Inode inode, Spot spot, Stamp stamp) {
+        see(new Item(inode, spot, UNREAD, attributes(inode, spot, stamp), stamp, false, false, false, Set.of()));
+    }
+
+    /// A directory or symlink.
+    private void see(Inode inode, Spot spot, Content content, Stamp stamp) {
+        see(new Item(inode, spot, content, attributes(inode, spot, stamp), stamp, true, true, false, Set.of()));
+    }
+
+    private Attributes attributes(Inode inode, Spot spot, Stamp stamp) {
+        IndexRecord base = base(inode, spot);
+        return base == null ? owners.attributesOf(stamp, null, null) : owners.attributesOf(stamp, base.attributes(), base.stamp());
+    }
+
+    private void see(Item item) {
+        IndexRecord record = index.record(item.inode());
+        observation.see(item);
         if (record != null) {
-            owners.compare(record.attributes(), record.stamp(), spot.name());
+            owners.compare(record.attributes(), record.stamp(), item.spot().name());
         }
     }
 
@@ -420,11 +438,10 @@ public final class FolderScanner {
     ///
     /// @return null if the file changed meanwhile
     @Nullable
-    StableRead readLarge(RelativePath path) throws IOException {
+    StableRead readLarge(RelativePath path, Set<Content> earlier) throws IOException {
         largeReads.acquireUninterruptibly();
         try {
-            IndexRecord record = index.at(path);
-            return reader.read(path, true, record == null ? null : record.content());
+            return reader.read(path, true, earlier);
         } finally {
             largeReads.release();
         }
@@ -436,7 +453,7 @@ public final class FolderScanner {
     }
 
     /// Whether the path has no observed change that is still to be proposed or decided.
-    boolean isAsRecorded(RelativePath path, ProposedFiles undecided) {
+    boolean isAsRecorded(RelativePath path) {
         try {
             Spot spot = spot(path);
             Item item = spot == null ? null : observation.at(spot);

@@ -1,5 +1,6 @@
 package dev.lockstep.scan;
 
+import dev.lockstep.model.Content;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.RelativePath;
@@ -7,7 +8,6 @@ import dev.lockstep.reconcile.ProposedFiles;
 import dev.lockstep.scan.DirtyPaths.Use;
 import dev.lockstep.scan.FileReader.StableRead;
 import dev.lockstep.scan.FolderScanner.Cause;
-import dev.lockstep.scan.FolderScanner.ScanResult;
 import dev.lockstep.watch.Hint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -103,6 +103,7 @@ public final class Scans {
     // --- hints ---
 
     public void take(Hint hint) {
+        scanner.openFiles().take(hint);
         switch (hint) {
             case Hint.Dirty(RelativePath path, Hint.Cause cause) -> changed(path, cause);
             case Hint.DirtySubtree(RelativePath path) when path.isRoot() -> eventsLost();
@@ -314,7 +315,7 @@ public final class Scans {
                     case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
                 }
             }
-            case ScanResult.Large() -> read(path, sequence);
+            case ScanResult.Large(Set<Content> earlier) -> read(path, sequence, earlier);
             case ScanResult.Unsupported(String reason) -> unsupported.put(path, reason);
             case ScanResult.Unreadable(String _) when root.disks().reason(path) != null -> {
                 // The disk is away. When it is back, the whole folder is scanned.
@@ -326,11 +327,11 @@ public final class Scans {
         }
     }
 
-    private void read(RelativePath path, long sequence) {
+    private void read(RelativePath path, long sequence, Set<Content> earlier) {
         reading.put(path, sequence);
         long nextSequence = ++lastSequence;
         long begunNanos = clock.getAsLong();
-        background.run(() -> readLarge(path), read -> {
+        background.run(() -> readLarge(path, earlier), read -> {
             reading.remove(path);
             if (read.isPresent()) {
                 scanner.wasRead(read.get(), path);
@@ -342,9 +343,9 @@ public final class Scans {
         });
     }
 
-    private Optional<StableRead> readLarge(RelativePath path) {
+    private Optional<StableRead> readLarge(RelativePath path, Set<Content> earlier) {
         try {
-            return Optional.ofNullable(scanner.readLarge(path));
+            return Optional.ofNullable(scanner.readLarge(path, earlier));
         } catch (IOException unreadableNow) {
             return Optional.empty();
         }
@@ -353,10 +354,10 @@ public final class Scans {
     /// Compares a path.
     ///
     /// @return whether the path has no change that is still to be proposed or decided
-    public boolean isAsRecorded(RelativePath path, ProposedFiles undecided) {
+    public boolean isAsRecorded(RelativePath path) {
         scanner.begin();
         compare(path, lastSequence, Cause.EVENT);
-        return !dirty.contains(path) && !reading.containsKey(path) && scanner.isAsRecorded(path, undecided);
+        return !dirty.contains(path) && !reading.containsKey(path) && scanner.isAsRecorded(path);
     }
 
     /// Whether an ignored file is at the path.

@@ -12,6 +12,8 @@ public final class StampProof {
     private final InstantSource wallClock;
     private volatile long doubtedFromNanos;
     private volatile long doubtedToNanos = -1;
+    private volatile long unwatchedFromNanos;
+    private volatile long unwatchedToNanos = -1;
 
     /// @param tickNanos resolution of the clock that sets ctimes, see [FolderRoot#clockTickNanos]
     public StampProof(long tickNanos, InstantSource wallClock) {
@@ -26,12 +28,22 @@ public final class StampProof {
         doubtedToNanos = toNanos;
     }
 
+    /// Has files read once that this node placed since a time. It took their stamps across its own rename, so only an
+    /// event would show a write in that moment, and the events are lost.
+    public void doubtPlacedSince(long fromNanos) {
+        unwatchedFromNanos = fromNanos;
+        unwatchedToNanos = nowNanos() + tickNanos;
+    }
+
     /// Whether an unchanged stamp proves that the bytes are unchanged. It does if it was taken at least one clock
     /// tick after the last change. Otherwise a program may have written in the same tick, after the file was read
     /// or placed. Then there is an event, or ctime and mtime are equal, unless the program restored the mtime.
     boolean isProof(IndexRecord record, Stamp stamp, Cause cause) {
         if (doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos) {
             return false;
+        }
+        if (unwatchedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= unwatchedToNanos) {
+            return record.isSettled();
         }
         return record.isSettled()
                 || stamp.sizeBytes() == 0
@@ -40,9 +52,12 @@ public final class StampProof {
     }
 
     boolean isChangedWithin(Stamp stamp, long nanos) {
+        return Math.abs(nowNanos() - stamp.ctimeNanos()) <= nanos;
+    }
+
+    private long nowNanos() {
         Instant now = wallClock.instant();
-        long nowNanos = now.getEpochSecond() * 1_000_000_000L + now.getNano();
-        return Math.abs(nowNanos - stamp.ctimeNanos()) <= nanos;
+        return now.getEpochSecond() * 1_000_000_000L + now.getNano();
     }
 
     /// Whether a program could write to the file now without changing its stamp.

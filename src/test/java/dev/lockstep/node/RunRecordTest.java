@@ -74,9 +74,9 @@ final class RunRecordTest {
     @Test
     void replicaIsToldOfKills() throws Exception {
         assertThat(followed()).isEqualTo(PreviousRun.NONE);
-        assertThat(followed()).isEqualTo(new PreviousRun(0, true, Optional.empty()));
+        assertThat(followed()).isEqualTo(new PreviousRun(0, true, -60_000_000_000L, Optional.empty()));
         before.ended().write(new DurableFiles(), config.state());
-        assertThat(followed()).isEqualTo(new PreviousRun(7, false, Optional.empty()));
+        assertThat(followed()).isEqualTo(new PreviousRun(7, false, -59_930_000_000L, Optional.empty()));
     }
 
     @Test

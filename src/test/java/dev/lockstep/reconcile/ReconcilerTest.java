@@ -173,7 +173,7 @@ final class ReconcilerTest {
         Kind kind = isDirectory ? Kind.DIRECTORY : Kind.FILE;
         Stamp stamp = new Stamp(kind, 0, inode.number(), inode.number(), 1, text.length(), 1, 0644, 1, 0, 0);
         Attributes attributes = new Attributes(0644, isDirectory ? 0 : text.length());
-        return new Item(inode, spot, content, attributes, stamp, true, true);
+        return new Item(inode, spot, content, attributes, stamp, true, true, false, Set.of());
     }
 
     // --- the node ---
@@ -233,7 +233,7 @@ final class ReconcilerTest {
         for (IndexRecord agreed : proposed.agreed()) {
             switch (proposed.change()) {
                 case Change.Put _ -> index.putMissing(agreed.being(outcome.entry(), outcome.revision(), false));
-                case Change.Move _, Change.SetAttributes _ -> index.putMissing(agreed);
+                case Change.Move _, Change.SetAttributes _, Change.Finish _, Change.Undone _ -> index.putMissing(agreed);
                 case Change.Delete _, Change.Release _, Change.Conditional _ ->
                     observation.removeRecord(agreed.inode());
             }
@@ -254,6 +254,8 @@ final class ReconcilerTest {
             case Change.Conditional(var _, List<Change> changes) -> text(changes.getFirst());
             case Change.SetAttributes set -> "attributes " + path(set.entry());
             case Change.Release release -> "release " + release.place().path();
+            case Change.Finish finish -> "finish " + path(finish.entry());
+            case Change.Undone undone -> "undone " + undone.place().path();
         };
     }
 

@@ -165,6 +165,11 @@ final class SimulatedFileHandle implements FileHandle {
         return !hasOpenWriters();
     }
 
+    @Override
+    public boolean isLeased() {
+        return process.machine().hasLeases();
+    }
+
     /// Here a program does not wait: it has opened the file, and perhaps closed it again.
     @Override
     public boolean isAwaited() {

@@ -81,6 +81,8 @@ final class SimulatedNode implements Consensus {
             if (log.hears(this)) {
                 long logIndex = log.lastIndex();
                 log.time.after(log.delay(), () -> answerIfRunning(answer, logIndex));
+            } else {
+                answer.completeExceptionally(new IOException("no leader is known"));
             }
         });
         return answer;

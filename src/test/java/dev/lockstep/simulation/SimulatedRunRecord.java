@@ -35,7 +35,7 @@ final class SimulatedRunRecord {
         hasBooted = false;
         Optional<PowerLoss> loss =
                 isRecovering ? Optional.of(new PowerLoss(syncedIndex, durableNanos(), beforeNanos)) : Optional.empty();
-        return new PreviousRun(syncedIndex, wasKilled, loss);
+        return new PreviousRun(syncedIndex, wasKilled, durableNanos(), loss);
     }
 
     void synced(long logIndex, long nowNanos) {

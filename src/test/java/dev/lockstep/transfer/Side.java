@@ -1,5 +1,6 @@
 package dev.lockstep.transfer;
 
+import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.rocksdb.RocksIndexStore;
@@ -46,7 +47,7 @@ final class Side implements AutoCloseable {
         Files.write(home.resolve("folder").resolve(name), bytes);
         RelativePath path = RelativePath.of(name);
         Digest digest = Digest.of(Bytes.wrap(bytes));
-        store.inFolder().propose(digest, path, Objects.requireNonNull(folder.stat(path)));
+        store.inFolder().propose(digest, path, Objects.requireNonNull(folder.stat(path)), Optional.empty());
         return new Content.File(digest, bytes.length);
     }
 

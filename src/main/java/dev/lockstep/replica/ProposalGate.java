@@ -1,0 +1,161 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.folder.IgnoreRules;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.IndexRecord;
+import dev.lockstep.index.Inode;
+import dev.lockstep.index.ProposalRecord;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.reconcile.Item;
+import dev.lockstep.reconcile.Step;
+import dev.lockstep.scan.DeletionGuard;
+import dev.lockstep.scan.FolderRules;
+import dev.lockstep.scan.Observation;
+import dev.lockstep.scan.Scans;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// Holds back planned proposals that must not be sent yet; a later plan has them again. Owned by the control loop.
+final class ProposalGate {
+    /// The longest that renames wait for the last bytes of a renamed file.
+    private static final long GROWTH_NANOS_MAX = 2_000_000_000L;
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final LongSupplier clock;
+    private final Observation observation;
+    private final OpenProposals proposals;
+    private final Scans scans;
+    private final DeletionGuard guard;
+    private final FolderRules rules;
+    private final Attempts attempts;
+    private final FirstTurn first;
+
+    /// Since when renames wait; empty if none does.
+    private OptionalLong heldSinceNanos = OptionalLong.empty();
+
+    ProposalGate(FolderReplica.Parts parts, Observation observation, OpenProposals proposals, Scans scans, DeletionGuard guard, FolderRules rules, Attempts attempts, FirstTurn first) {
+        this.catalog = parts.catalog();
+        this.index = parts.index();
+        this.clock = parts.clock();
+        this.observation = observation;
+        this.proposals = proposals;
+        this.scans = scans;
+        this.guard = guard;
+        this.rules = rules;
+        this.attempts = attempts;
+        this.first = first;
+    }
+
+    /// Hands the changes of a plan to [OpenProposals], in their order.
+    void propose(List<Step> plan) {
+        List<List<Step.ProposedChange>> groups = plan.stream()
+                .flatMap(step -> step instanceof Step.Propose(List<Step.ProposedChange> group) ? Stream.of(group) : Stream.empty())
+                .toList();
+        if (isGrowthAwaited(groups) || groups.isEmpty()) {
+            return;
+        }
+        boolean mayDelete = groups.stream().anyMatch(ProposalGate::hasDeletion) && guard.mayDelete();
+        boolean areRulesKnown = areRulesKnown();
+        Set<Inode> kept = new HashSet<>();
+        for (List<Step.ProposedChange> group : groups) {
+            boolean mayTake = group.stream()
+                    .flatMap(proposed -> proposed.agreed().stream())
+                    .noneMatch(agreed -> guard.isKept(agreed.spot(), agreed.inode()));
+            if (mayTake && !mayBeIgnored(group, areRulesKnown) && (!hasDeletion(group) || (mayDelete && isDeleted(group, kept)))) {
+                FailPoint.PROPOSING_PLANNED.pass();
+                proposals.add(group);
+            }
+        }
+    }
+
+    // --- renames ---
+
+    /// A file that grew and was renamed is committed with its last bytes: other nodes append them under the old name.
+    private boolean isGrowthAwaited(List<List<Step.ProposedChange>> groups) {
+        long lacking = groups.stream()
+                .filter(group -> group.getFirst().change() instanceof Change.Move)
+                .flatMap(List::stream)
+                .filter(proposed -> proposed.agreed().stream().anyMatch(this::isGrownUnread) || !proposals.isContentCopied(proposed))
+                .count();
+        heldSinceNanos = lacking == 0 ? OptionalLong.empty() : OptionalLong.of(heldSinceNanos.orElse(clock.getAsLong()));
+        boolean isAwaited = lacking > 0 && clock.getAsLong() - heldSinceNanos.getAsLong() < GROWTH_NANOS_MAX;
+        if (isAwaited) {
+            attempts.failed(this);
+        }
+        return isAwaited;
+    }
+
+    private boolean isGrownUnread(IndexRecord moved) {
+        Item item = observation.item(moved.inode());
+        return item != null && !item.isRead() && item.stamp().isLongerThan(moved.stamp());
+    }
+
+    // --- ignored files ---
+
+    /// Whether the folder has the cluster's ignore rules, or older ones that cannot be replaced now.
+    private boolean areRulesKnown() {
+        Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
+        if (!first.isCaughtUp() || agreed == null || !(agreed.content() instanceof Content.File)) {
+            return first.isCaughtUp();
+        }
+        IndexRecord record = index.main(agreed.id());
+        return record != null
+                && (record.revision().equals(agreed.revision()) || observation.item(record.inode()) == null || attempts.refusal(agreed.id()).isPresent());
+    }
+
+    /// The ignore rules may be newer than the scan. While they are not known, new files wait.
+    private boolean mayBeIgnored(List<Step.ProposedChange> group, boolean areRulesKnown) {
+        if (!(group.getFirst().change() instanceof Change.Put top) || top.entry().isPresent()) {
+            return false;
+        }
+        if (rules.isOutdated()) {
+            scans.now(FolderRules.PATH);
+            return true;
+        }
+        if (!areRulesKnown && !top.place().path().equals(FolderRules.PATH)) {
+            return true;
+        }
+        List<RelativePath> ignored = group.stream()
+                .flatMap(proposed -> proposed.change() instanceof Change.Put put && rules.isAny() && rules.isIgnored(put.place().path(), put.content().isDirectory()) ? Stream.of(put.place().path()) : Stream.empty())
+                .toList();
+        ignored.forEach(scans::now);
+        return !ignored.isEmpty();
+    }
+
+    // --- deletions ---
+
+    private static boolean hasDeletion(List<Step.ProposedChange> group) {
+        return group.stream().anyMatch(ProposalGate::hasDeletion);
+    }
+
+    private static boolean hasDeletion(Step.ProposedChange proposed) {
+        return OpenProposals.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
+    }
+
+    /// Whether all deleted files were on disks that are mounted.
+    ///
+    /// @param kept gains the directories of the others
+    private boolean isDeleted(List<Step.ProposedChange> group, Set<Inode> kept) {
+        boolean isDeleted = true;
+        for (Step.ProposedChange proposed : group) {
+            for (IndexRecord gone : hasDeletion(proposed) ? proposed.agreed() : List.<IndexRecord>of()) {
+                if (kept.contains(gone.inode()) || !guard.isOnItsDisk(gone)) {
+                    isDeleted = false;
+                    kept.add(gone.spot().directory());
+                }
+            }
+        }
+        return isDeleted;
+    }
+}
