@@ -7,7 +7,6 @@ import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.FreeSpace;
 import dev.lockstep.folder.RenameMode;
-import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;

@@ -96,7 +96,8 @@ public final class FolderContents {
 
     /// Where peers have the last revision of a proposed file, or will have this one.
     public Optional<RelativePath> proposedPath(Digest digest) {
-        return Optional.ofNullable(proposed.get(digest)).map(own -> own.grownAt().orElse(own.path()));
+        return Optional.ofNullable(proposed.get(digest))
+                .map(own -> own.grownAt().orElse(own.path()));
     }
 
     /// Whether the folder index has a content at a path.

@@ -1,6 +1,5 @@
 package dev.lockstep.content;
 
-import dev.lockstep.model.Limits;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
@@ -9,6 +8,7 @@ import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Private copies of files that grow beyond the size that travels in the log, such as logs. The next revision is staged by appending its new bytes to
+/// Private copies of files that grow beyond the size that travels in the log, such as logs. The next revision is staged
+/// by appending its new bytes to
 /// the copy, and verified by continuing the digest of the last one. All revisions are [Prefixes] of the copy, so no
 /// program can take them away. A node that starts makes new copies. Thread-safe.
 public final class GrowingCopies {

@@ -1,9 +1,9 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.DirectoryItem;
+import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.Digest;

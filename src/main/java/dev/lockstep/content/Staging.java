@@ -1,9 +1,8 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.model.RelativePath;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.FileHandle;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.KeptAttributes;
 import dev.lockstep.folder.Location;
 import dev.lockstep.folder.Owners;
@@ -18,6 +17,7 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
 import java.util.HashMap;
@@ -117,7 +117,14 @@ public final class Staging {
     ///
     /// @return null if the link cannot be made: then a kill may give the directory an entry of its own
     public @Nullable Location announce(Entry directory, RelativePath path) {
-        Location note = beside.child(StagedName.place(directory.id(), Revision.NONE, StagedName.NOTHING, directory.revision(), StagedName.print(directory.content()), nextUnique()).toName());
+        Location note = beside.child(StagedName.place(
+                        directory.id(),
+                        Revision.NONE,
+                        StagedName.NOTHING,
+                        directory.revision(),
+                        StagedName.print(directory.content()),
+                        nextUnique())
+                .toName());
         try {
             note.root().symlink(path.toBytes(), note.path());
             return note;

@@ -1,17 +1,17 @@
 package dev.lockstep.folder;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
-import java.util.Locale;
-import java.util.List;
-import java.util.Map;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.LockFiles;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Files that no person has made. If two nodes write one at the same time, the first in the log wins, and the other one
 /// gets a line in the history instead of a conflict copy.
@@ -46,7 +46,8 @@ public final class GeneratedFiles {
 
     /// Extensions that people's files have, too: DataWeave's `.dwl`, electrode positions in `.elc`. They count only
     /// beside the file that they are made from.
-    private static final Map<String, List<String>> SOURCES = Map.of("elc", List.of("el", "el.gz"), "dwl", List.of("dwg", "DWG", "dxf"), "dwl2", List.of("dwg", "DWG", "dxf"));
+    private static final Map<String, List<String>> SOURCES = Map.of(
+            "elc", List.of("el", "el.gz"), "dwl", List.of("dwg", "DWG", "dxf"), "dwl2", List.of("dwg", "DWG", "dxf"));
 
     private final IgnoreRules listed;
 
@@ -71,7 +72,8 @@ public final class GeneratedFiles {
         List<String> sources = SOURCES.get(whole.substring(extension).toLowerCase(Locale.ROOT));
         return sources == null
                 || sources.stream()
-                        .map(source -> Bytes.wrap((whole.substring(0, extension) + source).getBytes(StandardCharsets.ISO_8859_1)))
+                        .map(source -> Bytes.wrap(
+                                (whole.substring(0, extension) + source).getBytes(StandardCharsets.ISO_8859_1)))
                         .anyMatch(source -> Name.isValid(source) && isBeside.test(new Name(source)));
     }
 

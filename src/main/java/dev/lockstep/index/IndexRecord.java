@@ -27,9 +27,20 @@ public record IndexRecord(
         boolean isSpare,
         Optional<Intent> intent,
         Stamp stamp,
-        boolean isSettled, Writer writer) {
+        boolean isSettled,
+        Writer writer) {
     /// Of a file that no program has open.
-    public IndexRecord(EntryId id, Inode inode, Spot spot, Content content, Revision revision, Attributes attributes, boolean isSpare, Optional<Intent> intent, Stamp stamp, boolean isSettled) {
+    public IndexRecord(
+            EntryId id,
+            Inode inode,
+            Spot spot,
+            Content content,
+            Revision revision,
+            Attributes attributes,
+            boolean isSpare,
+            Optional<Intent> intent,
+            Stamp stamp,
+            boolean isSettled) {
         this(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, Writer.NONE);
     }
 
@@ -46,19 +57,23 @@ public record IndexRecord(
         }
         Spot now = seenAt.equals(intent.get().spot()) ? seenAt : spot;
         Attributes then = seen.equals(intent.get().attributes()) ? seen : attributes;
-        return new IndexRecord(id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled, writer);
+        return new IndexRecord(
+                id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled, writer);
     }
 
     public IndexRecord at(Spot other) {
-        return new IndexRecord(id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
+        return new IndexRecord(
+                id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord on(Inode other) {
-        return new IndexRecord(id, other, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
+        return new IndexRecord(
+                id, other, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord holding(Content other, Revision otherRevision) {
-        return new IndexRecord(id, inode, spot, other, otherRevision, attributes, isSpare, intent, stamp, isSettled, writer);
+        return new IndexRecord(
+                id, inode, spot, other, otherRevision, attributes, isSpare, intent, stamp, isSettled, writer);
     }
 
     public IndexRecord with(Attributes other) {
@@ -66,11 +81,13 @@ public record IndexRecord(
     }
 
     public IndexRecord seen(Stamp other, boolean isOtherSettled) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, other, isOtherSettled, writer);
+        return new IndexRecord(
+                id, inode, spot, content, revision, attributes, isSpare, intent, other, isOtherSettled, writer);
     }
 
     public IndexRecord openBy(Writer other) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
+        return new IndexRecord(
+                id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
     }
 
     /// The same file, holding another entry.
@@ -80,7 +97,8 @@ public record IndexRecord(
     }
 
     public IndexRecord spare(boolean becomesSpare) {
-        return new IndexRecord(id, inode, spot, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
+        return new IndexRecord(
+                id, inode, spot, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
     }
 
     /// Write the result before renaming the file or changing its attributes.

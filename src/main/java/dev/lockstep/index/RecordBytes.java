@@ -91,8 +91,18 @@ final class RecordBytes {
         }
         boolean isSpare = (flags & IS_SPARE) != 0;
         boolean isSettled = (flags & IS_SETTLED) != 0;
-        IndexRecord record =
-                new IndexRecord(id, inode, spot, content, revision, attributes, isSpare, intent, stamp, isSettled, new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
+        IndexRecord record = new IndexRecord(
+                id,
+                inode,
+                spot,
+                content,
+                revision,
+                attributes,
+                isSpare,
+                intent,
+                stamp,
+                isSettled,
+                new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
         return (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
     }
 

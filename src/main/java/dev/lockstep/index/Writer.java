@@ -1,6 +1,5 @@
 package dev.lockstep.index;
 
-
 /// A program that has a recorded file open for writing.
 ///
 /// @param isMidway whether the recorded content was read while it was writing, and may be a part

@@ -1,7 +1,5 @@
 package dev.lockstep.materialize;
 
-import dev.lockstep.index.Writer;
-import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.GrowingCopies;
 import dev.lockstep.content.OpenContent;
@@ -12,6 +10,7 @@ import dev.lockstep.folder.Location;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
+import dev.lockstep.index.Writer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -21,6 +20,7 @@ import dev.lockstep.model.Revision;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.Observation;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Continues a file in place that grew in place on its own node, so that programs which follow the file read each line
@@ -76,7 +76,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     /// ctime equal, and has the file open.
     private static boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
         try (ReadLease lease = new ReadLease(at, record.content())) {
-            return lease.isCertain() && !(lease.isBusy() && record.stamp().mtimeNanos() == record.stamp().ctimeNanos());
+            return lease.isCertain()
+                    && !(lease.isBusy()
+                            && record.stamp().mtimeNanos() == record.stamp().ctimeNanos());
         }
     }
 
@@ -93,8 +95,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     }
 
     /// @return the next record; null if a program has changed the file
-    private @Nullable IndexRecord append(FileHandle file, Item item, IndexRecord base, Entry by, GrowingCopies.Tail tail)
-            throws IOException {
+    private @Nullable IndexRecord append(
+            FileHandle file, Item item, IndexRecord base, Entry by, GrowingCopies.Tail tail) throws IOException {
         Content.File reached = tail.reached();
         IndexRecord after = reached.equals(by.content())
                 ? base.holding(reached, by.revision()).with(by.attributes())
@@ -152,7 +154,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 && item.content() instanceof Content.File found
                 && found.sizeBytes() > record.stamp().sizeBytes()
                 && begins(longer, found)) {
-            base = base.holding(found, base.revision()).with(at(base.attributes(), item.attributes().mtimeNanos())).seen(item.stamp(), item.isSettled());
+            base = base.holding(found, base.revision())
+                    .with(at(base.attributes(), item.attributes().mtimeNanos()))
+                    .seen(item.stamp(), item.isSettled());
         }
         index.put(base.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
         if (isOpen) {

@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Files that were taken out of the folder, and may have a program's bytes or get some. A large one may have been edited
+/// Files that were taken out of the folder, and may have a program's bytes or get some. A large one may have been
+/// edited
 /// in the moment of its exchange, which only reading it shows. Without a lease, a program may still have it open.
 ///
 /// Such a file is in the history at once, but keeps its staged name until it is proved or a minute has passed. If it
@@ -63,7 +64,13 @@ public final class DoubtfulFiles {
     private record Watched(Displaced displaced, Stamp stamp, boolean isHistory, long untilNanos) {}
 
     /// @param compare receives the paths of files that have returned
-    public DoubtfulFiles(TakenOut takenOut, FolderIndex index, Locations locations, Background background, LongSupplier clock, Consumer<RelativePath> compare) {
+    public DoubtfulFiles(
+            TakenOut takenOut,
+            FolderIndex index,
+            Locations locations,
+            Background background,
+            LongSupplier clock,
+            Consumer<RelativePath> compare) {
         this.takenOut = takenOut;
         this.index = index;
         this.locations = locations;
@@ -129,11 +136,16 @@ public final class DoubtfulFiles {
         Displaced displaced = one.displaced();
         try (FileHandle file = displaced.file().root().openRead(displaced.file().path())) {
             Stamp stamp = file.stamp();
-            if (!new Content.File(ContentStore.digestOf(file, stamp.sizeBytes()), stamp.sizeBytes()).equals(displaced.content())) {
+            if (!new Content.File(ContentStore.digestOf(file, stamp.sizeBytes()), stamp.sizeBytes())
+                    .equals(displaced.content())) {
                 return () -> giveBack(displaced, stamp);
             }
             if (!one.isHistory()) {
-                takenOut.contents().copyToHistory(displaced.content(), displaced.file().root(), displaced.file().path());
+                takenOut.contents()
+                        .copyToHistory(
+                                displaced.content(),
+                                displaced.file().root(),
+                                displaced.file().path());
             }
             return () -> {
                 compare(new Watched(displaced, stamp, true, one.untilNanos()), false);
@@ -149,8 +161,11 @@ public final class DoubtfulFiles {
 
     private static boolean isUnchangedOrUnreadable(Watched one) {
         try {
-            Stamp now = one.displaced().file().root().stat(one.displaced().file().path());
-            return now == null || (now.sizeBytes() == one.stamp().sizeBytes() && now.mtimeNanos() == one.stamp().mtimeNanos());
+            Stamp now =
+                    one.displaced().file().root().stat(one.displaced().file().path());
+            return now == null
+                    || (now.sizeBytes() == one.stamp().sizeBytes()
+                            && now.mtimeNanos() == one.stamp().mtimeNanos());
         } catch (IOException unreadable) {
             return true;
         }
@@ -201,7 +216,17 @@ public final class DoubtfulFiles {
             return false;
         }
         // The other file's stamp, so that the next scan reads this one.
-        IndexRecord late = new IndexRecord(main.id(), Inode.of(stamp, aside), aside, displaced.content(), Revision.NONE, main.attributes(), true, Optional.empty(), main.stamp(), false);
+        IndexRecord late = new IndexRecord(
+                main.id(),
+                Inode.of(stamp, aside),
+                aside,
+                displaced.content(),
+                Revision.NONE,
+                main.attributes(),
+                true,
+                Optional.empty(),
+                main.stamp(),
+                false);
         index.put(late);
         try {
             Renames.toFree(displaced.file(), to);
@@ -214,6 +239,9 @@ public final class DoubtfulFiles {
     }
 
     private static void warn(Displaced displaced, IOException cause) {
-        log.atWarn().addKeyValue("path", displaced.path()).addKeyValue("cause", cause.toString()).log("a replaced file cannot be compared; the next start tries again");
+        log.atWarn()
+                .addKeyValue("path", displaced.path())
+                .addKeyValue("cause", cause.toString())
+                .log("a replaced file cannot be compared; the next start tries again");
     }
 }

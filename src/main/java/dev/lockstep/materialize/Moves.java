@@ -16,7 +16,6 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.Name;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.reconcile.Step;
 import dev.lockstep.scan.Observation;

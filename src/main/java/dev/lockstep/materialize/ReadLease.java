@@ -7,7 +7,6 @@ import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Location;
 import dev.lockstep.model.Content;
-import dev.lockstep.scan.SmallContents;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -108,9 +107,7 @@ final class ReadLease implements AutoCloseable {
     /// Whether a small file has the expected content; larger ones are not read. An unchanged stamp is not enough:
     /// a program may have written to the file and restored its mtime.
     private boolean isAsExpected() {
-        if (file == null
-                || !(content instanceof Content.File expected)
-                || isLarge(content)) {
+        if (file == null || !(content instanceof Content.File expected) || isLarge(content)) {
             return true;
         }
         try {

@@ -70,7 +70,9 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
     ///
     /// @return false if it has to be copied instead
     boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
-        return stamp.links() == 1 && file.directory().equals(beside) && contents.files().linkUnverified(old.digest(), file.path());
+        return stamp.links() == 1
+                && file.directory().equals(beside)
+                && contents.files().linkUnverified(old.digest(), file.path());
     }
 
     /// Like [#keep], but deletes the file if this node has its content elsewhere: in most cases the entry has it.

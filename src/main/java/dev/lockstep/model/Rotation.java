@@ -21,6 +21,8 @@ public final class Rotation {
         long numbers = NUMBER.matcher(after).results().count();
         return !before.equals(after)
                 && numbers >= Math.max(1, NUMBER.matcher(before).results().count())
-                && NUMBER.matcher(before).replaceAll("").equals(NUMBER.matcher(after).replaceAll(""));
+                && NUMBER.matcher(before)
+                        .replaceAll("")
+                        .equals(NUMBER.matcher(after).replaceAll(""));
     }
 }

@@ -81,7 +81,11 @@ public final class IgnoreCheck {
 
     private @Nullable String generatedBy(RelativePath path) throws IOException {
         GeneratedFiles generated = generated();
-        if (!generated.contains(path, new Content.File(Digest.of(Bytes.EMPTY), 0), name -> catalog.read(view -> view.find(path.parent().child(name))).isPresent())) {
+        if (!generated.contains(
+                path,
+                new Content.File(Digest.of(Bytes.EMPTY), 0),
+                name -> catalog.read(view -> view.find(path.parent().child(name)))
+                        .isPresent())) {
             return null;
         }
         return generated

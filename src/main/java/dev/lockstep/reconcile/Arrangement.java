@@ -1,6 +1,5 @@
 package dev.lockstep.reconcile;
 
-import java.util.LinkedHashMap;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,8 +18,10 @@ import java.util.Set;
 /// A plan renames each file at most once; the next plan starts from the result. No cycle blocks: of directories
 /// that are to move into each other the innermost can move, and in any other cycle one file is set aside.
 ///
-/// Names are exchanged, so that none is ever missing. The files of a [dev.lockstep.model.Rotation] are renamed from the free
-/// end of their chain instead, as on their own node: a follower would read each file that passes through the log's name.
+/// Names are exchanged, so that none is ever missing. The files of a [dev.lockstep.model.Rotation] are renamed from the
+/// free
+/// end of their chain instead, as on their own node: a follower would read each file that passes through the log's
+/// name.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
@@ -45,7 +47,10 @@ final class Arrangement {
         Item occupant = target == null ? null : trees.disk().at(target);
         if (target != null && occupant == null && !trees.undecided().contains(target)) {
             steps.add(new Step.Create(entry, target));
-        } else if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
+        } else if (occupant != null
+                && trees.isUntouched(occupant)
+                && trees.isAlive(occupant)
+                && !trees.isRotated(occupant)) {
             // It may belong inside the directory that is to take its name, and could not move before.
             setAside(occupant, occupant);
         }
@@ -73,8 +78,7 @@ final class Arrangement {
                 setAside(item, occupant);
             }
         } else if (trees.isUntouched(occupant)
-                && (trees.isAlive(occupant)
-                        || isDeleted(occupant))
+                && (trees.isAlive(occupant) || isDeleted(occupant))
                 && used.add(occupant.inode())) {
             used.add(item.inode());
             exchanges.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant)));
@@ -129,7 +133,9 @@ final class Arrangement {
                 ? null
                 : trees.index().main(entry.id());
         Item next = record == null ? null : trees.disk().item(record.inode());
-        return next != null && !next.spot().equals(spot) && trees.isUntouched(next);
+        return next != null
+                && !next.spot().equals(spot)
+                && (next.isRead() ? trees.isUntouched(next) : trees.isPlaceAgreed(next));
     }
 
     /// @param isGrown see [Step.Replace]

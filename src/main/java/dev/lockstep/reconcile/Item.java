@@ -21,13 +21,31 @@ import java.util.Set;
 /// @param isRead     false while a program writes the file, or while a long one is being read
 /// @param isOpen     whether a program is known to have had it open for writing when it was read
 /// @param beginnings those of its recorded and proposed contents that it continues
-public record Item(Inode inode, Spot spot, Content content, Attributes attributes, Stamp stamp, boolean isSettled, boolean isRead, boolean isOpen, Set<Content> beginnings) {
+public record Item(
+        Inode inode,
+        Spot spot,
+        Content content,
+        Attributes attributes,
+        Stamp stamp,
+        boolean isSettled,
+        boolean isRead,
+        boolean isOpen,
+        Set<Content> beginnings) {
     public Item {
         beginnings = Set.copyOf(beginnings);
     }
 
     public static Item of(IndexRecord record) {
-        return new Item(record.inode(), record.spot(), record.content(), record.attributes(), record.stamp(), record.isSettled(), true, record.writer().isOpen(), Set.of());
+        return new Item(
+                record.inode(),
+                record.spot(),
+                record.content(),
+                record.attributes(),
+                record.stamp(),
+                record.isSettled(),
+                true,
+                record.writer().isOpen(),
+                Set.of());
     }
 
     public Item opened() {
@@ -36,12 +54,25 @@ public record Item(Inode inode, Spot spot, Content content, Attributes attribute
 
     /// Whether the record says all that was observed.
     public boolean isAs(IndexRecord record) {
-        return record.intent().isEmpty() && of(record).equals(new Item(inode, spot, content, attributes, stamp, isSettled, isRead, isOpen, Set.of()));
+        return record.intent().isEmpty()
+                && of(record)
+                        .equals(new Item(inode, spot, content, attributes, stamp, isSettled, isRead, isOpen, Set.of()));
     }
 
     /// The index record of this file as a revision of the entry.
     public IndexRecord record(EntryId entry, Revision revision, boolean isSpare) {
-        return new IndexRecord(entry, inode, spot, content, revision, attributes, isSpare, Optional.empty(), stamp, isSettled, isOpen ? Writer.MIDWAY : Writer.NONE);
+        return new IndexRecord(
+                entry,
+                inode,
+                spot,
+                content,
+                revision,
+                attributes,
+                isSpare,
+                Optional.empty(),
+                stamp,
+                isSettled,
+                isOpen ? Writer.MIDWAY : Writer.NONE);
     }
 
     /// Whether it is the recorded file, and programs have only added to its end.

@@ -1,22 +1,21 @@
 package dev.lockstep.reconcile;
 
-import dev.lockstep.index.Writer;
-import java.util.EnumSet;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.index.Writer;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Limits;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.Revision;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -65,8 +64,10 @@ final class ProposalSteps {
         boolean isContinued = item.beginnings().contains(record.content());
         boolean isOvertaken = record.writer().isOvertaken();
         Revision base = isOvertaken && !isContinued ? Revision.NONE : record.revision();
-        IndexRecord agreed = item.record(record.id(), base, false).openBy(item.isOpen() ? new Writer(true, isOvertaken && isContinued) : Writer.NONE);
-        Step.ProposedChange put = new Step.ProposedChange(put(Optional.of(record.id()), base, item, item.hasGrownFrom(record)), List.of(agreed));
+        IndexRecord agreed = item.record(record.id(), base, false)
+                .openBy(item.isOpen() ? new Writer(true, isOvertaken && isContinued) : Writer.NONE);
+        Step.ProposedChange put = new Step.ProposedChange(
+                put(Optional.of(record.id()), base, item, item.hasGrownFrom(record)), List.of(agreed));
         if (item.hasGrownFrom(record) && moved.containsKey(record.id())) {
             grown.put(record.id(), put);
         } else {
@@ -76,7 +77,8 @@ final class ProposalSteps {
 
     /// The writer has closed the file, and the recorded content is all that it wrote.
     void finish(IndexRecord record) {
-        edited.add(propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
+        edited.add(
+                propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
     }
 
     /// Names only the attributes that changed: another node may set the others at the same time.
@@ -302,7 +304,9 @@ final class ProposalSteps {
     }
 
     private Step.ProposedChange creation(Item item) {
-        return new Step.ProposedChange(put(Optional.empty(), Revision.NONE, item, false), List.of(item.record(EntryId.ROOT, Revision.NONE, false)));
+        return new Step.ProposedChange(
+                put(Optional.empty(), Revision.NONE, item, false),
+                List.of(item.record(EntryId.ROOT, Revision.NONE, false)));
     }
 
     private Change put(Optional<EntryId> entry, Revision base, Item item, boolean isGrown) {

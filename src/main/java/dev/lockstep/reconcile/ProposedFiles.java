@@ -1,13 +1,13 @@
 package dev.lockstep.reconcile;
 
-import java.util.Optional;
-import dev.lockstep.model.Content;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.model.Content;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The files that have a proposal under way, and their names once it is decided. Owned by the control loop.
@@ -26,7 +26,10 @@ public final class ProposedFiles {
 
     public void remove(List<IndexRecord> agreed) {
         count(agreed, -1);
-        agreed.stream().map(IndexRecord::inode).filter(file -> !files.containsKey(file)).forEach(contents::remove);
+        agreed.stream()
+                .map(IndexRecord::inode)
+                .filter(file -> !files.containsKey(file))
+                .forEach(contents::remove);
     }
 
     private void count(List<IndexRecord> records, int by) {

@@ -1,25 +1,25 @@
 package dev.lockstep.reconcile;
 
-import dev.lockstep.index.Writer;
-import dev.lockstep.model.Rotation;
-import java.util.Optional;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.folder.GeneratedFiles;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.index.Writer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.LockFiles;
 import dev.lockstep.model.Revision;
+import dev.lockstep.model.Rotation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -331,7 +331,8 @@ public final class Reconciler {
 
     /// Whether it is a replaced file that was brought back, because a program has written to it since.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
-        return item.spot().equals(Spot.aside(record.spot().directory(), record.id())) && !item.content().equals(record.content());
+        return item.spot().equals(Spot.aside(record.spot().directory(), record.id()))
+                && !item.content().equals(record.content());
     }
 
     /// Whether a program has renamed its temporary file to the name of a generated one.
@@ -421,7 +422,9 @@ public final class Reconciler {
         Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());
         Spot target = entry == null ? null : trees.target(entry);
         Item there = target == null ? null : trees.disk().at(target);
-        IndexRecord other = there == null || there.inode().equals(file) ? null : trees.index().record(there.inode());
+        IndexRecord other = there == null || there.inode().equals(file)
+                ? null
+                : trees.index().record(there.inode());
         if (entry != null && other != null && other.content().isDirectory()) {
             long logIndex = entry.changed().logIndex();
             if (arrivals.isAwaited(entry.id(), logIndex) || arrivals.isAwaited(other.id(), logIndex)) {

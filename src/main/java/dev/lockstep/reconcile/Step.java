@@ -1,6 +1,5 @@
 package dev.lockstep.reconcile;
 
-import java.util.Optional;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -8,6 +7,7 @@ import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import java.util.List;
+import java.util.Optional;
 
 /// One action of a plan. A step on the folder names the items that it expects: if one has changed, the step does
 /// nothing, and the folder is scanned and planned again.

@@ -1,16 +1,16 @@
 package dev.lockstep.reconcile;
 
-import dev.lockstep.model.Rotation;
-import dev.lockstep.model.Content;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.folder.GeneratedFiles;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Place;
+import dev.lockstep.model.Rotation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,7 +60,10 @@ record Trees(
 
     /// Whether the first version in the log wins, without a conflict copy.
     boolean isGenerated(Item item) {
-        return generated.contains(place(item.spot()).path(), item.content(), name -> disk.at(new Spot(item.spot().directory(), name)) != null);
+        return generated.contains(
+                place(item.spot()).path(),
+                item.content(),
+                name -> disk.at(new Spot(item.spot().directory(), name)) != null);
     }
 
     /// Whether the entry's file has only grown in place since the recorded revision.
@@ -75,7 +78,10 @@ record Trees(
     boolean isRotated(Item item) {
         IndexRecord record = index.record(item.inode());
         Entry entry = record == null ? null : entry(record.id());
-        return entry != null && item.content() instanceof Content.File && target(entry) != null && Rotation.is(item.spot().name(), entry.name());
+        return entry != null
+                && item.content() instanceof Content.File
+                && target(entry) != null
+                && Rotation.is(item.spot().name(), entry.name());
     }
 
     boolean isAlive(Item item) {

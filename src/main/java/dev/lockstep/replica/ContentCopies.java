@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
@@ -10,6 +9,7 @@ import dev.lockstep.transfer.PeerContents;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

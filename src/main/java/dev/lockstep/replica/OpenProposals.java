@@ -187,8 +187,14 @@ final class OpenProposals implements TurnTaker {
         IndexRecord agreed = proposed.agreed().getFirst();
         RelativePath path = locations.path(agreed.spot());
         if (path != null) {
-            boolean isGrown = proposed.change() instanceof Change.Put put && put.marks().contains(Change.Mark.GROWN);
-            copies.add(file, agreed, path, Optional.ofNullable(isGrown ? index.record(agreed.inode()) : null).map(index::path));
+            boolean isGrown =
+                    proposed.change() instanceof Change.Put put && put.marks().contains(Change.Mark.GROWN);
+            copies.add(
+                    file,
+                    agreed,
+                    path,
+                    Optional.ofNullable(isGrown ? index.record(agreed.inode()) : null)
+                            .map(index::path));
         }
         return false;
     }

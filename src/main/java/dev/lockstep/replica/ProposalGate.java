@@ -44,7 +44,15 @@ final class ProposalGate {
     /// Since when renames wait; empty if none does.
     private OptionalLong heldSinceNanos = OptionalLong.empty();
 
-    ProposalGate(FolderReplica.Parts parts, Observation observation, OpenProposals proposals, Scans scans, DeletionGuard guard, FolderRules rules, Attempts attempts, FirstTurn first) {
+    ProposalGate(
+            FolderReplica.Parts parts,
+            Observation observation,
+            OpenProposals proposals,
+            Scans scans,
+            DeletionGuard guard,
+            FolderRules rules,
+            Attempts attempts,
+            FirstTurn first) {
         this.catalog = parts.catalog();
         this.index = parts.index();
         this.clock = parts.clock();
@@ -60,7 +68,9 @@ final class ProposalGate {
     /// Hands the changes of a plan to [OpenProposals], in their order.
     void propose(List<Step> plan) {
         List<List<Step.ProposedChange>> groups = plan.stream()
-                .flatMap(step -> step instanceof Step.Propose(List<Step.ProposedChange> group) ? Stream.of(group) : Stream.empty())
+                .flatMap(step -> step instanceof Step.Propose(List<Step.ProposedChange> group)
+                        ? Stream.of(group)
+                        : Stream.empty())
                 .toList();
         if (isGrowthAwaited(groups) || groups.isEmpty()) {
             return;
@@ -72,7 +82,9 @@ final class ProposalGate {
             boolean mayTake = group.stream()
                     .flatMap(proposed -> proposed.agreed().stream())
                     .noneMatch(agreed -> guard.isKept(agreed.spot(), agreed.inode()));
-            if (mayTake && !mayBeIgnored(group, areRulesKnown) && (!hasDeletion(group) || (mayDelete && isDeleted(group, kept)))) {
+            if (mayTake
+                    && !mayBeIgnored(group, areRulesKnown)
+                    && (!hasDeletion(group) || (mayDelete && isDeleted(group, kept)))) {
                 FailPoint.PROPOSING_PLANNED.pass();
                 proposals.add(group);
             }
@@ -86,9 +98,11 @@ final class ProposalGate {
         long lacking = groups.stream()
                 .filter(group -> group.getFirst().change() instanceof Change.Move)
                 .flatMap(List::stream)
-                .filter(proposed -> proposed.agreed().stream().anyMatch(this::isGrownUnread) || !proposals.isContentCopied(proposed))
+                .filter(proposed -> proposed.agreed().stream().anyMatch(this::isGrownUnread)
+                        || !proposals.isContentCopied(proposed))
                 .count();
-        heldSinceNanos = lacking == 0 ? OptionalLong.empty() : OptionalLong.of(heldSinceNanos.orElse(clock.getAsLong()));
+        heldSinceNanos =
+                lacking == 0 ? OptionalLong.empty() : OptionalLong.of(heldSinceNanos.orElse(clock.getAsLong()));
         boolean isAwaited = lacking > 0 && clock.getAsLong() - heldSinceNanos.getAsLong() < GROWTH_NANOS_MAX;
         if (isAwaited) {
             attempts.failed(this);
@@ -111,12 +125,15 @@ final class ProposalGate {
         }
         IndexRecord record = index.main(agreed.id());
         return record != null
-                && (record.revision().equals(agreed.revision()) || observation.item(record.inode()) == null || attempts.refusal(agreed.id()).isPresent());
+                && (record.revision().equals(agreed.revision())
+                        || observation.item(record.inode()) == null
+                        || attempts.refusal(agreed.id()).isPresent());
     }
 
     /// The ignore rules may be newer than the scan. While they are not known, new files wait.
     private boolean mayBeIgnored(List<Step.ProposedChange> group, boolean areRulesKnown) {
-        if (!(group.getFirst().change() instanceof Change.Put top) || top.entry().isPresent()) {
+        if (!(group.getFirst().change() instanceof Change.Put top)
+                || top.entry().isPresent()) {
             return false;
         }
         if (rules.isOutdated()) {
@@ -127,7 +144,12 @@ final class ProposalGate {
             return true;
         }
         List<RelativePath> ignored = group.stream()
-                .flatMap(proposed -> proposed.change() instanceof Change.Put put && rules.isAny() && rules.isIgnored(put.place().path(), put.content().isDirectory()) ? Stream.of(put.place().path()) : Stream.empty())
+                .flatMap(proposed -> proposed.change() instanceof Change.Put put
+                                && rules.isAny()
+                                && rules.isIgnored(
+                                        put.place().path(), put.content().isDirectory())
+                        ? Stream.of(put.place().path())
+                        : Stream.empty())
                 .toList();
         ignored.forEach(scans::now);
         return !ignored.isEmpty();

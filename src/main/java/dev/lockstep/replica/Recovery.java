@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.materialize.DoubtfulFiles;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.Scans;

@@ -1,12 +1,5 @@
 package dev.lockstep.scan;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.HashSet;
-import java.util.Set;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
@@ -17,8 +10,15 @@ import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and hashes files. A result is one state of the file: the stamp of the open file is the same before and
@@ -65,7 +65,9 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// Shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
         return earlier.stream()
-                .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes() ? Stream.of(file) : Stream.empty())
+                .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
+                        ? Stream.of(file)
+                        : Stream.empty())
                 .sorted(Comparator.comparingLong(Content.File::sizeBytes))
                 .toList();
     }
@@ -74,7 +76,8 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         return beginnings.stream().anyMatch(one -> one instanceof Content.File file && file.sizeBytes() > 0);
     }
 
-    private static @Nullable StableRead readSmall(FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
+    private static @Nullable StableRead readSmall(
+            FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
         if (isUnhinted) {
             file.exposeMappedWrites(0, stamp.sizeBytes());
         }
@@ -83,8 +86,12 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
             return null;
         }
         Set<Content> beginnings = new HashSet<>();
-        shorter.stream().filter(one -> Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest())).forEach(beginnings::add);
-        return new StableRead(new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, beginnings);
+        shorter.stream()
+                .filter(one ->
+                        Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest()))
+                .forEach(beginnings::add);
+        return new StableRead(
+                new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, beginnings);
     }
 
     /// @return null if the file has another size
@@ -96,7 +103,8 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         return target.position() == sizeBytes ? Bytes.wrap(Arrays.copyOf(target.array(), sizeBytes)) : null;
     }
 
-    private static @Nullable StableRead readLarge(FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
+    private static @Nullable StableRead readLarge(
+            FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
         if (isUnhinted) {
             file.beginToSync();
         }
@@ -122,13 +130,15 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
                 }
             }
             long left = (ahead.isEmpty() ? stamp.sizeBytes() : ahead.getFirst().sizeBytes()) - offset;
-            int got = file.read(buffer.clear().limit((int) Math.min(left, BUFFER_BYTES - offset % BUFFER_BYTES)), offset);
+            int got =
+                    file.read(buffer.clear().limit((int) Math.min(left, BUFFER_BYTES - offset % BUFFER_BYTES)), offset);
             if (got < 0) {
                 return null;
             }
             digester.update(buffer.flip());
             offset += got;
         }
-        return new StableRead(new Content.File(Digest.finish(digester), stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
+        return new StableRead(
+                new Content.File(Digest.finish(digester), stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
     }
 }

@@ -1,9 +1,5 @@
 package dev.lockstep.scan;
 
-import dev.lockstep.model.Attributes;
-import java.util.Optional;
-import java.util.HashSet;
-import java.util.Set;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FileHandle;
@@ -18,6 +14,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -30,8 +27,11 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -329,7 +329,16 @@ public final class FolderScanner {
                 Stamp known = cause == Cause.EVENT && !record.isSettled() ? stamp : record.stamp();
                 Stamp listed = withLists(path, known);
                 boolean isOpen = record.writer().isOpen() && open.isOpen(path, stamp, true);
-                see(new Item(inode, spot, record.content(), attributes(inode, spot, listed), listed, record.isSettled(), true, isOpen, Set.of()));
+                see(new Item(
+                        inode,
+                        spot,
+                        record.content(),
+                        attributes(inode, spot, listed),
+                        listed,
+                        record.isSettled(),
+                        true,
+                        isOpen,
+                        Set.of()));
                 return new ScanResult.Compared();
             }
             if (proof.isChangedThisTick(stamp)) {
@@ -352,8 +361,7 @@ public final class FolderScanner {
                 seeUnread(inode, spot, stamp);
                 return new ScanResult.Large(earlier(inode, spot));
             }
-            read = reader.read(
-                    path, cause != Cause.WRITTEN && record != null, earlier(inode, spot));
+            read = reader.read(path, cause != Cause.WRITTEN && record != null, earlier(inode, spot));
         }
         if (read == null) {
             seeUnread(inode, spot, stamp);
@@ -365,9 +373,20 @@ public final class FolderScanner {
         if (isEdited) {
             read.bytes().ifPresent(bytes -> contents.add(path, digest, bytes));
         }
-        boolean isSuspected = (known != null && known.isOpen()) || (record != null && (record.writer().isOpen() || (isEdited && cause == Cause.SCAN)));
-        boolean isOpen = stamp.isLongerThan(read.stamp()) || ((isEdited || isSuspected) && open.isOpen(path, stamp, isSuspected));
-        see(new Item(inode, spot, read.content(), attributes(inode, spot, read.stamp()), read.stamp(), !proof.isChangedThisTick(stamp), true, isOpen, read.beginnings()));
+        boolean isSuspected = (known != null && known.isOpen())
+                || (record != null && (record.writer().isOpen() || (isEdited && cause == Cause.SCAN)));
+        boolean isOpen = stamp.isLongerThan(read.stamp())
+                || ((isEdited || isSuspected) && open.isOpen(path, stamp, isSuspected));
+        see(new Item(
+                inode,
+                spot,
+                read.content(),
+                attributes(inode, spot, read.stamp()),
+                read.stamp(),
+                !proof.isChangedThisTick(stamp),
+                true,
+                isOpen,
+                read.beginnings()));
         compareOtherNames(inode, read.stamp());
         return read.isGrown()
                 ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()))
@@ -423,7 +442,9 @@ public final class FolderScanner {
 
     private Attributes attributes(Inode inode, Spot spot, Stamp stamp) {
         IndexRecord base = base(inode, spot);
-        return base == null ? owners.attributesOf(stamp, null, null) : owners.attributesOf(stamp, base.attributes(), base.stamp());
+        return base == null
+                ? owners.attributesOf(stamp, null, null)
+                : owners.attributesOf(stamp, base.attributes(), base.stamp());
     }
 
     private void see(Item item) {

@@ -57,6 +57,7 @@ final class GrowingFiles {
             Stamp now = root.stat(path);
             return known != null
                     && known.isRead()
+                    && known.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX
                     && now != null
                     && now.isLongerThan(known.stamp())
                     && known.inode().equals(observation.recordedAt(path))

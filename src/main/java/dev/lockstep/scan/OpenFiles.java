@@ -11,7 +11,8 @@ import dev.lockstep.watch.Hint;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/// Finds out whether a program has a file open for writing. Events name the candidates, and only for these is the kernel
+/// Finds out whether a program has a file open for writing. Events name the candidates, and only for these is the
+/// kernel
 /// asked: a lease makes programs fail that open the file without blocking. Owned by the control loop.
 final class OpenFiles {
     /// The oldest are dropped: such a file counts as closed.

@@ -1,10 +1,9 @@
 package dev.lockstep.scan;
 
-import dev.lockstep.model.Content;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.Inode;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.reconcile.ProposedFiles;
 import dev.lockstep.scan.DirtyPaths.Use;
 import dev.lockstep.scan.FileReader.StableRead;
 import dev.lockstep.scan.FolderScanner.Cause;

@@ -233,7 +233,8 @@ final class ReconcilerTest {
         for (IndexRecord agreed : proposed.agreed()) {
             switch (proposed.change()) {
                 case Change.Put _ -> index.putMissing(agreed.being(outcome.entry(), outcome.revision(), false));
-                case Change.Move _, Change.SetAttributes _, Change.Finish _, Change.Undone _ -> index.putMissing(agreed);
+                case Change.Move _, Change.SetAttributes _, Change.Finish _, Change.Undone _ ->
+                    index.putMissing(agreed);
                 case Change.Delete _, Change.Release _, Change.Conditional _ ->
                     observation.removeRecord(agreed.inode());
             }

@@ -70,7 +70,8 @@ final class ContentCopiesTest {
             copies.add(
                     SoloFolder.file("content " + file),
                     java.util.Objects.requireNonNull(solo.recorded("f" + file)),
-                    RelativePath.of("f" + file), Optional.empty());
+                    RelativePath.of("f" + file),
+                    Optional.empty());
         }
         assertThat(begun).hasSize(ContentCopies.UNDER_WAY_MAX);
         assertThat(copies.size()).isEqualTo(FILES);

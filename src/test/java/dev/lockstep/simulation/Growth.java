@@ -46,7 +46,9 @@ final class Growth {
     /// A node has written all that it wanted to append.
     void appendedByNode(SimulatedMachine machine, Inode inode, int fromBytes) {
         appended.put(inode, inode.bytes);
-        if (fromBytes > 0 && Ledger.find(machine.folder(), inode) != null && !isInPlace.getOrDefault(digests.of(inode), true)) {
+        if (fromBytes > 0
+                && Ledger.find(machine.folder(), inode) != null
+                && !isInPlace.getOrDefault(digests.of(inode), true)) {
             simulation.violation("node " + machine.number() + " continues in place what was saved as a new file: "
                     + Ledger.text(Bytes.wrap(inode.bytes)));
         }

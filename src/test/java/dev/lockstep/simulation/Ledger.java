@@ -370,7 +370,9 @@ final class Ledger {
                     simulation.time().nowNanos()));
         }
         // Else it is a program's file that returns to the folder.
-        StagedName.parse(source.name()).filter(name -> name.placed().endsWith(digests.of(inode).toString())).ifPresent(name -> noteOrder(machine, name, target));
+        StagedName.parse(source.name())
+                .filter(name -> name.placed().endsWith(digests.of(inode).toString()))
+                .ifPresent(name -> noteOrder(machine, name, target));
     }
 
     /// A process drops a file of its own. What was a program's before may go if the folder has the same bytes.

@@ -1,6 +1,5 @@
 package dev.lockstep.transfer;
 
-import java.util.Optional;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.rocksdb.RocksIndexStore;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A node with its folder.
 final class Side implements AutoCloseable {
