@@ -12,7 +12,6 @@ import dev.lockstep.node.NodeConfig;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.BufferedReader;
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -196,7 +195,7 @@ final class JoinCommand implements Callable<Integer> {
                 Locale.ROOT,
                 "%nThe folder %s has files of its own. Joining does this:%n%n"
                         + "  %,10d  same here and there: stay as they are%n"
-                        + "  %,10d  only here: %s%n"
+                        + "  %,10d  only here: %s%n%s"
                         + "  %,10d  different: %s%n"
                         + "  %,10d  missing here: come to this folder%n"
                         + "  %10d  deleted%n%n",
@@ -204,6 +203,10 @@ final class JoinCommand implements Callable<Integer> {
                 plan.same(),
                 plan.onlyHere(),
                 precedence == Precedence.THEIRS ? "are moved out of the folder" : "come to all other nodes",
+                plan.ignored() == 0
+                        ? ""
+                        : String.format(
+                                Locale.ROOT, "  %,10d  ignored by the cluster: stay as they are%n", plan.ignored()),
                 plan.different(),
                 switch (precedence) {
                     case LOG -> "this one becomes a conflict copy beside the cluster's";
@@ -213,23 +216,15 @@ final class JoinCommand implements Callable<Integer> {
                 plan.missing(),
                 0);
         plan.examples().forEach(path -> System.err.println("  different: " + path));
+        if (plan.mayIgnoreMore() && plan.onlyHere() > 0) {
+            System.err.println("\"Only here\" may count files that .lockstepignore ignores; those stay as they are.");
+        }
         if (precedence == Precedence.THEIRS) {
             System.err.println("Files that are moved out are kept in " + config.undone() + ".");
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
             System.err.println("If this folder is an older copy, add --theirs; if it is the newer one, --ours.");
         }
-        return isAgreed || asksYes();
-    }
-
-    private static boolean asksYes() {
-        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
-        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
-        if (terminal.isEmpty()) {
-            NodeRun.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
-            return false;
-        }
-        String answer = terminal.get().readLine("Join? [y/N] ");
-        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
+        return isAgreed || Consent.isGiven("Join?");
     }
 
     /// Prints the progress until this node is a voter, or a reader that has everything.

@@ -10,6 +10,8 @@ import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.consensus.PeerCalls.Refused;
 import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Bytes;
@@ -53,13 +55,16 @@ public final class JoinAnswers implements PeerCalls.Service {
     private final UUID cluster;
     private final Members members;
     private final Catalog catalog;
+    private final FolderRoot folder;
     private final PeerCalls calls;
     private final InstantSource clock;
 
-    public JoinAnswers(UUID cluster, Members members, Catalog catalog, PeerCalls calls, InstantSource clock) {
+    public JoinAnswers(
+            UUID cluster, Members members, Catalog catalog, FolderRoot folder, PeerCalls calls, InstantSource clock) {
         this.cluster = cluster;
         this.members = members;
         this.catalog = catalog;
+        this.folder = folder;
         this.calls = calls;
         this.clock = clock;
     }
@@ -97,18 +102,41 @@ public final class JoinAnswers implements PeerCalls.Service {
     /// Compares each entry of the request with the catalog.
     private Wire.PlanAnswer plan(Wire.PlanRequest request) throws IOException {
         requireInvited(Messages.copy(request.getSecret()));
-        return catalog.read(view -> {
-            Wire.PlanAnswer.Builder answer =
-                    Wire.PlanAnswer.newBuilder().setEntries(view.entries()).setKnowsDuties(true);
-            for (Wire.PlanRequest.Shown shown : request.getEntriesList()) {
-                Optional<Entry> here = view.find(RelativePath.of(Messages.copy(shown.getPath())));
-                answer.addFound(here.map(entry -> isSame(entry.content(), shown.getContent())
-                                ? Wire.PlanAnswer.Found.SAME
-                                : Wire.PlanAnswer.Found.DIFFERENT)
-                        .orElse(Wire.PlanAnswer.Found.ABSENT));
-            }
-            return answer.build();
-        });
+        Optional<IgnoreRules> rules = request.getKnowsIgnored() ? agreedRules() : Optional.empty();
+        IgnoreRules applied = rules.orElse(IgnoreRules.NONE);
+        Wire.PlanAnswer.Builder answer = Wire.PlanAnswer.newBuilder()
+                .setEntries(catalog.read(Catalog.View::entries))
+                .setKnowsDuties(true)
+                .setHasRules(rules.isPresent());
+        for (Wire.PlanRequest.Shown shown : request.getEntriesList()) {
+            answer.addFound(found(RelativePath.of(Messages.copy(shown.getPath())), shown.getContent(), applied));
+        }
+        return answer.build();
+    }
+
+    /// No rule applies to a path that is replicated already.
+    private Wire.PlanAnswer.Found found(RelativePath path, Wire.Content shown, IgnoreRules rules) {
+        Optional<Entry> here = catalog.read(view -> view.find(path));
+        if (here.isPresent()) {
+            return isSame(here.get().content(), shown) ? Wire.PlanAnswer.Found.SAME : Wire.PlanAnswer.Found.DIFFERENT;
+        }
+        return rules.isIgnored(path, shown.hasDirectory())
+                ? Wire.PlanAnswer.Found.IGNORED
+                : Wire.PlanAnswer.Found.ABSENT;
+    }
+
+    /// The cluster's ignore rules; empty if this folder does not have their current revision, as on a witness.
+    private Optional<IgnoreRules> agreedRules() {
+        Optional<Entry> agreed = catalog.read(view -> view.find(RelativePath.ROOT.child(IgnoreRules.FILE)));
+        if (agreed.isEmpty() || !(agreed.get().content() instanceof Content.File file)) {
+            return Optional.of(IgnoreRules.NONE);
+        }
+        try {
+            Bytes text = IgnoreRules.read(folder, IgnoreRules.FILE);
+            return Digest.of(text).equals(file.digest()) ? Optional.of(IgnoreRules.parse(text)) : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isSame(Content here, Wire.Content shown) {

@@ -7,10 +7,12 @@ import dev.lockstep.consensus.NodeKey;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.PeerPort;
+import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.InvalidConfiguration;
@@ -37,6 +39,7 @@ public final class Joining implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final int SHOWN_AT_ONCE = 500;
     private static final int EXAMPLES_MAX = 5;
+    private static final Bytes RULES = RelativePath.ROOT.child(IgnoreRules.FILE).toBytes();
 
     private final NodeHome home;
     private final Address listen;
@@ -166,6 +169,7 @@ public final class Joining implements AutoCloseable {
             private final Map<Wire.PlanAnswer.Found, Long> counts = new EnumMap<>(Wire.PlanAnswer.Found.class);
             private long entries;
             private long compared;
+            private boolean mayIgnoreMore;
 
             private Comparison(LongConsumer progress) {
                 this.progress = progress;
@@ -175,17 +179,21 @@ public final class Joining implements AutoCloseable {
                 Wire.PlanRequest request = Wire.PlanRequest.newBuilder()
                         .setSecret(Messages.share(secret))
                         .addAllEntries(shown)
+                        .setKnowsIgnored(true)
                         .build();
                 Wire.PlanAnswer answer =
                         Messages.decode(Wire.PlanAnswer.parser(), ask(JoinAnswers.PLAN, Messages.encode(request)));
                 for (int i = 0; i < Math.min(shown.size(), answer.getFoundCount()); i++) {
                     Wire.PlanAnswer.Found found = answer.getFound(i);
                     counts.merge(found, 1L, Long::sum);
+                    mayIgnoreMore |= found != Wire.PlanAnswer.Found.SAME
+                            && Messages.copy(shown.get(i).getPath()).equals(RULES);
                     if (found == Wire.PlanAnswer.Found.DIFFERENT && examples.size() < EXAMPLES_MAX) {
                         examples.add(dev.lockstep.model.Escaped.of(
                                 Messages.copy(shown.get(i).getPath())));
                     }
                 }
+                mayIgnoreMore |= !answer.getHasRules();
                 entries = answer.getEntries();
                 knowsDuties = answer.getKnowsDuties();
                 compared += shown.size();
@@ -201,6 +209,8 @@ public final class Joining implements AutoCloseable {
                         counts.getOrDefault(Wire.PlanAnswer.Found.ABSENT, 0L),
                         different,
                         Math.max(0, entries - same - different),
+                        counts.getOrDefault(Wire.PlanAnswer.Found.IGNORED, 0L),
+                        mayIgnoreMore,
                         examples);
             }
         }

@@ -183,7 +183,7 @@ public final class Node implements AutoCloseable {
         port.admit(known);
         port.serve(
                 JoinAnswers.PREFIX,
-                new JoinAnswers(identity.cluster(), members, catalog, port, InstantSource.system()));
+                new JoinAnswers(identity.cluster(), members, catalog, folder, port, InstantSource.system()));
         port.serve("cluster.", (caller, method, request) -> switch (method) {
             case KnownMembers.LIST -> known.list();
             case MemberAddresses.EXCHANGE -> addresses.exchange(request);

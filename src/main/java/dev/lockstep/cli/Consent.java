@@ -1,0 +1,22 @@
+package dev.lockstep.cli;
+
+import java.io.Console;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Asks the user before a command with the option `--yes` continues.
+final class Consent {
+    private Consent() {}
+
+    /// False without a terminal.
+    static boolean isGiven(String question) {
+        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
+        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        if (terminal.isEmpty()) {
+            NodeRun.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
+            return false;
+        }
+        String answer = terminal.get().readLine("%s [y/N] ", question);
+        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
+    }
+}
