@@ -120,11 +120,12 @@ final class ApiOptions {
     }
 
     @FunctionalInterface
-    private interface Guarded {
+    interface Guarded {
         int run() throws IOException, InterruptedException;
     }
 
-    private static int guarded(Guarded work) throws InterruptedException {
+    /// Prints the failure of a command, and returns its exit status.
+    static int guarded(Guarded work) throws InterruptedException {
         try {
             return work.run();
         } catch (ApiClient.Unreachable unreachable) {

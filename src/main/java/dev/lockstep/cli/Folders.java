@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.model.Address;
 import dev.lockstep.state.InvalidConfiguration;
+import dev.lockstep.state.Places;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.state.InvalidConfiguration;
+import dev.lockstep.state.Places;
 import dev.lockstep.state.ServiceNotifier;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cluster.FolderMarker;
+import dev.lockstep.state.Places;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

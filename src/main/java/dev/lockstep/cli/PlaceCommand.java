@@ -5,13 +5,12 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.node.DiskRights;
+import dev.lockstep.state.Places;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,16 +22,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /// Mounts a directory into the folder, or unmounts it. The node takes the new mount for another disk and leaves it
 /// alone, until this command has copied the files and says so.
 @Command(
         name = "place",
-        description = "Make a directory elsewhere on this server a part of the folder, where it is, also after reboots."
-                + " Type the same on the other servers. Without DIRECTORY: list the places.")
+        description =
+                "Make a directory elsewhere on this server a part of the folder, where it is, also after reboots."
+                        + " Type the same on the other servers, and again to mend a place that has come loose. Without DIRECTORY: list the places.")
 final class PlaceCommand implements Callable<Integer> {
-    private static final Duration SYNC_MAX = Duration.ofMinutes(10);
     private static final int NAMED_MAX = 3;
 
     @Mixin
@@ -57,8 +55,14 @@ final class PlaceCommand implements Callable<Integer> {
 
     @Option(
             names = "--remove",
-            description = "End this on this server. The directory and the folder both keep the files.")
+            description =
+                    "End this on this server, also while no node runs. The directory and the folder both keep the files.")
     private boolean isRemoved;
+
+    @Option(
+            names = "--yes",
+            description = "Do not ask before deleting the cluster's files that this server has no copy of.")
+    private boolean isAgreed;
 
     private final Places places = Places.ofMachine();
 
@@ -80,15 +84,14 @@ final class PlaceCommand implements Callable<Integer> {
             NodeRun.tell("only root can mount: sudo lockstep place " + given);
             return ExitCode.FAILED;
         }
-        return api.run(node -> {
-            JsonNode status = ApiClient.parse(node.get("/v1/status"));
-            Path folder = Path.of(status.path("folder").asString()).toRealPath();
-            Path real = Folders.real(given);
+        Path real = Folders.real(given);
+        return ApiOptions.guarded(() -> {
             try (DiskRights rights = new DiskRights()) {
                 if (isRemoved) {
-                    remove(real, folder, node, rights);
+                    remove(real, rights);
                 } else {
-                    add(mount(real, folder), folder, node, rights);
+                    PlaceNode node = new PlaceNode(api.connect(), isAgreed);
+                    add(mount(real, node.folder()), node, rights);
                 }
             }
             return ExitCode.OK;
@@ -147,34 +150,89 @@ final class PlaceCommand implements Callable<Integer> {
         return places.all().stream().filter(one -> one.directory().equals(real)).findFirst();
     }
 
-    private void add(Places.Mount mount, Path folder, ApiClient node, DiskRights rights)
-            throws IOException, InterruptedException {
+    private void add(Places.Mount mount, PlaceNode node, DiskRights rights) throws IOException, InterruptedException {
         Path real = mount.directory();
-        Path aside = real.resolveSibling(real.getFileName() + ".before-lockstep");
-        boolean wasMounted = Files.exists(real) && Files.exists(mount.point()) && Files.isSameFile(real, mount.point());
-        if (!wasMounted) {
-            prepare(new TreeMerge(mount.point(), real, aside, rights));
-            InstalledService.run(
-                    "mount", "--bind", real.toString(), mount.point().toString());
-        }
-        places.add(mount);
-        // A second mount of the folder alone shows the files that the first one hides.
-        Path view = Files.createTempDirectory("lockstep-place").toRealPath();
-        try {
-            InstalledService.run("mount", "--bind", "--make-private", folder.toString(), view.toString());
+        boolean wasMounted = isSame(real, mount.point());
+        try (SecondMount bare = SecondMount.of(mount.folder())) {
+            Path hidden = hidden(mount, bare);
+            // The node has kept the former directory up to date, wherever that is now.
+            boolean hasFormer = !wasMounted && known(real).isPresent() && isCovered(mount, hidden);
+            Path theirs = hasFormer ? mount.point() : hidden;
             // After an interruption some of them may be deleted already, and must not count as only here.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
-            takeHidden(new TreeMerge(view.resolve(folder.relativize(mount.point())), real, aside, rights), precedence);
-        } finally {
-            InstalledService.tryToRun("umount", view.toString());
-            Files.delete(view);
+            if (!wasMounted) {
+                boolean isReplaced = precedence == Precedence.THEIRS && hasEntries(theirs);
+                if (known(real).isPresent() || isCovered(mount, hidden)) {
+                    node.requireComplete(mount, isReplaced ? List.of(theirs) : List.of(real, theirs, hidden));
+                }
+                prepare(new TreeMerge(mount.point(), real, aside(real), rights));
+                if (hasFormer) {
+                    takeFormer(mount, hidden, precedence, node, rights);
+                }
+                InstalledService.run(
+                        "mount", "--bind", real.toString(), mount.point().toString());
+            }
+            places.add(mount);
+            takeHidden(new TreeMerge(hidden, real, aside(real), rights), hasFormer ? Precedence.OURS : precedence);
         }
-        accept(folder.relativize(mount.point()), node);
+        node.accept(mount);
         System.out.println(real + " is replicated as " + mount.point());
-        if (Files.exists(aside)) {
-            System.out.println("The files that have lost are in " + aside);
+        if (Files.exists(aside(real))) {
+            System.out.println("The files that have lost are in " + aside(real));
         }
+    }
+
+    private static Path aside(Path real) {
+        return real.resolveSibling(real.getFileName() + ".before-lockstep");
+    }
+
+    /// The folder's own directory at the mount point.
+    private static Path hidden(Places.Mount mount, SecondMount bare) {
+        return bare.path().resolve(mount.folder().relativize(mount.point()));
+    }
+
+    private static boolean isCovered(Places.Mount mount, Path hidden) throws IOException {
+        return Files.exists(hidden) && !isSame(hidden, mount.point());
+    }
+
+    private static boolean isSame(Path one, Path other) throws IOException {
+        return Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other);
+    }
+
+    /// Earlier builds mounted one directory over the other.
+    private static void uncover(Places.Mount mount, Path hidden) throws IOException, InterruptedException {
+        while (isCovered(mount, hidden)) {
+            InstalledService.run("umount", "--lazy", mount.point().toString());
+        }
+    }
+
+    /// Unmounts the former directory of a place, and copies its files to the new one. In this order, because the node
+    /// places files in it for as long as it is mounted.
+    private static void takeFormer(
+            Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskRights rights)
+            throws IOException, InterruptedException {
+        if (isDeleted(mount.point())) {
+            uncover(mount, hidden);
+            return;
+        }
+        try (SecondMount former = SecondMount.of(mount.point())) {
+            uncover(mount, hidden);
+            node.settle();
+            if (hasEntries(former.path())) {
+                new TreeMerge(former.path(), mount.directory(), aside(mount.directory()), rights).run(precedence);
+                InstalledService.run("sync", "--file-system", mount.directory().toString());
+            }
+        }
+    }
+
+    /// A deleted directory stays mounted, but cannot be mounted a second time.
+    private static boolean isDeleted(Path point) throws IOException {
+        return Files.getAttribute(point, "unix:nlink").equals(0);
+    }
+
+    private static boolean hasEntries(Path directory) throws IOException {
+        return Files.exists(directory) && !isEmpty(directory);
     }
 
     /// Refuses before it changes anything. Then makes the directory that one side lacks like the other one.
@@ -258,32 +316,54 @@ final class PlaceCommand implements Callable<Integer> {
         InstalledService.run("find", merge.theirs().toString(), "-xdev", "-mindepth", "1", "-delete");
     }
 
-    private void remove(Path real, Path folder, ApiClient node, DiskRights rights)
-            throws IOException, InterruptedException {
+    private void remove(Path real, DiskRights rights) throws IOException, InterruptedException {
         Places.Mount mount =
                 known(real).orElseThrow(() -> new IOException(real + " is no place; `lockstep place` lists them"));
-        if (Files.isSameFile(real, mount.point())) {
-            InstalledService.run("umount", "--lazy", mount.point().toString());
+        if (Files.notExists(mount.folder())) {
+            places.remove(mount);
+            System.out.println(real + " is no longer replicated");
+            return;
         }
-        new TreeMerge(real, mount.point(), real.resolveSibling(real.getFileName() + ".before-lockstep"), rights)
-                .run(Precedence.LOG);
-        InstalledService.run("sync", "--file-system", folder.toString());
-        accept(folder.relativize(mount.point()), node);
+        PlaceNode node = nodeOf(mount);
+        try (SecondMount bare = SecondMount.of(mount.folder())) {
+            Path hidden = hidden(mount, bare);
+            // If the place is loose, the mounted directory has the cluster's files, and the new one does not.
+            Path files = isCovered(mount, hidden) ? mount.point() : real;
+            if (node != null) {
+                node.requireComplete(mount, List.of(files, hidden));
+            }
+            if (Files.exists(files) && !isDeleted(files)) {
+                try (SecondMount kept = SecondMount.of(files)) {
+                    uncover(mount, hidden);
+                    Files.createDirectories(mount.point());
+                    // The first path also shows the disks that are mounted below it.
+                    Path from = isSame(kept.path(), real) ? real : kept.path();
+                    new TreeMerge(from, mount.point(), aside(real), rights).run(Precedence.LOG);
+                }
+            }
+            uncover(mount, hidden);
+        }
+        InstalledService.run("sync", "--file-system", mount.folder().toString());
+        if (node != null) {
+            node.accept(mount);
+        }
         places.remove(mount);
-        System.out.println(real + " is no longer replicated; " + mount.point() + " has a copy, which is");
+        System.out.println(real + " is no longer replicated; " + mount.point() + " has a copy"
+                + (node == null ? "" : ", which is"));
+        if (node == null) {
+            NodeRun.tell("no node of " + mount.folder() + " answers; if it runs again, it leaves " + mount.point()
+                    + " alone until `lockstep resume --deletions`, which deletes the files that the copy lacks");
+        }
     }
 
-    /// The node has to find the other disk before it can accept it.
-    private static void accept(Path name, ApiClient node) throws IOException {
-        String scan = "{\"scan\":true,\"timeoutMillis\":" + SYNC_MAX.toMillis() + "}";
-        node.post("/v1/sync", scan, SYNC_MAX);
-        ApiClient.Answer accepted = node.post("/v1/disks/" + PathArgument.encode(name.toString()), "{}", SYNC_MAX);
-        if (accepted.statusCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(ApiClient.parse(accepted).path("error").asString() + "; then repeat this command");
+    /// @return null if the node of the place's folder does not run, or is not configured any more
+    private @Nullable PlaceNode nodeOf(Places.Mount mount) throws IOException, InterruptedException {
+        PlaceNode node;
+        try {
+            node = new PlaceNode(api.connect(), isAgreed);
+        } catch (IOException absent) {
+            return null;
         }
-        for (JsonNode line :
-                ApiClient.parse(node.post("/v1/sync", scan, SYNC_MAX)).path("unsettled")) {
-            NodeRun.tell("not settled: " + line.asString());
-        }
+        return isSame(node.folder(), mount.folder()) ? node : null;
     }
 }

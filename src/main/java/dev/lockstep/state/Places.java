@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.state;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /// The directories of this machine that are mounted into a folder: the lines of `/etc/fstab` with the option
 /// `x-lockstep`, see fstab(5).
-record Places(Path fstab) {
+public record Places(Path fstab) {
     private static final String MARK = "x-lockstep";
 
     /// A missing directory must not stop the boot.
@@ -26,14 +26,18 @@ record Places(Path fstab) {
 
     /// @param directory where programs use the files
     /// @param point     its name in the folder, a whole path
-    record Mount(Path directory, Path point) {}
+    public record Mount(Path directory, Path point) {
+        public Path folder() {
+            return point.resolveSibling("");
+        }
+    }
 
-    static Places ofMachine() {
+    public static Places ofMachine() {
         return new Places(Path.of("/etc/fstab"));
     }
 
     /// Empty also if the file cannot be read.
-    List<Mount> all() {
+    public List<Mount> all() {
         try {
             return lines().stream().flatMap(line -> mount(line).stream()).toList();
         } catch (IOException unreadable) {
@@ -42,7 +46,7 @@ record Places(Path fstab) {
     }
 
     /// The same file under its name in a folder; the path itself if it is in no place.
-    Path inFolder(Path path) {
+    public Path inFolder(Path path) {
         return all().stream()
                 .filter(one -> path.startsWith(one.directory()))
                 .map(one -> one.point().resolve(one.directory().relativize(path)))
@@ -50,13 +54,13 @@ record Places(Path fstab) {
                 .orElse(path);
     }
 
-    void add(Mount mount) throws IOException {
+    public void add(Mount mount) throws IOException {
         List<String> lines = without(mount);
         lines.add(field(mount.directory()) + " " + field(mount.point()) + " none " + OPTIONS + " 0 0");
         write(lines);
     }
 
-    void remove(Mount mount) throws IOException {
+    public void remove(Mount mount) throws IOException {
         write(without(mount));
     }
 

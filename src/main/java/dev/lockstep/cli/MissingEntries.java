@@ -1,0 +1,85 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.model.Revision;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/// Finds the cluster's entries below a directory that this server lacks. The node would propose their deletion once it
+/// has accepted another disk there.
+///
+/// @param waiting     paths that the node has yet to place: it fetches these, and does not delete them. Its status
+///     lists at most 100, so further ones count as missing
+/// @param placedIndex every commit up to this log index has been placed
+record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
+    private static final int PAGE = 1_000;
+
+    MissingEntries {
+        waiting = Set.copyOf(waiting);
+    }
+
+    /// @param directory in the folder, as the API writes paths
+    /// @param copies    directories of this server that together will be its content
+    /// @return paths of files, symlinks and empty directories
+    List<String> below(String directory, List<Path> copies) throws IOException {
+        List<String> missing = new ArrayList<>();
+        List<JsonNode> entries = list(directory);
+        for (JsonNode entry : entries) {
+            String name = entry.path("name").asString();
+            String path = directory + "/" + name;
+            List<Path> here = copies.stream()
+                    .filter(copy -> Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS))
+                    .map(copy -> child(copy, name))
+                    .filter(copy -> Files.exists(copy, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
+            List<String> inside = entry.path("type").asString().equals("directory") ? below(path, here) : List.of();
+            missing.addAll(inside);
+            if (here.isEmpty() && inside.isEmpty() && !isWaiting(path, entry)) {
+                missing.add(path);
+            }
+        }
+        return missing;
+    }
+
+    /// The node lists a new directory, but not the entries that wait for it.
+    private boolean isWaiting(String path, JsonNode entry) {
+        return waiting.contains(path)
+                || (Revision.parse(entry.path("revision").asString()).logIndex() > placedIndex
+                        && waiting.stream().anyMatch(above -> path.startsWith(above + "/")));
+    }
+
+    /// A URI is the only way to a path whose name is not UTF-8.
+    private static Path child(Path directory, String name) {
+        String above = directory.toUri().toString();
+        return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));
+    }
+
+    private List<JsonNode> list(String directory) throws IOException {
+        List<JsonNode> all = new ArrayList<>();
+        String request = "/v1/list/" + PathArgument.encode(directory) + "?consistency=local&limit=" + PAGE;
+        for (String after = ""; ; ) {
+            ApiClient.Answer answer = node.get(request + after);
+            if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return all;
+            }
+            JsonNode listing = ApiClient.parse(answer);
+            if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
+                throw new IOException(listing.path("error").asString("") + "; repeat this command");
+            }
+            listing.path("entries").forEach(all::add);
+            if (listing.path("entries").size() < PAGE) {
+                return all;
+            }
+            after = "&after=" + URLEncoder.encode(all.getLast().path("name").asString(), StandardCharsets.UTF_8);
+        }
+    }
+}
