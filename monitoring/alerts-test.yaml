@@ -88,6 +88,15 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepDeletionsHalted", alertstate="firing"})
         eval_time: 2m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
+  - name: a place that has come loose
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_loose_places{instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_loose_places{instance="west2"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepPlaceLoose", alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{labels: '{instance="west1"}', value: 1}]
   - name: files that cannot be written or read
     interval: 1m
     input_series:

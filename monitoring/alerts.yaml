@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: Many files are missing on {{ $labels.instance }}; nothing was deleted elsewhere.
           description: Mount the missing disk. If the files were deleted on purpose, run `lockstep resume --deletions` there.
+      - alert: LockstepPlaceLoose
+        expr: lockstep_loose_places > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A place on {{ $labels.instance }} is not replicated.
+          description: "`lockstep doctor` on that server names it, and the command that mends it."
       - alert: LockstepEntriesFail
         expr: lockstep_unplaceable_entries + lockstep_unreadable_entries > 0
         for: 10m

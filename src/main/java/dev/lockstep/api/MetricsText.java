@@ -73,6 +73,10 @@ final class MetricsText {
                         "Entries of a kind that is not replicated",
                         status.unsupported().size()),
                 gauge("lockstep_conflict_copies", "Conflict copies in the catalog", status.conflicts()),
+                gauge(
+                        "lockstep_loose_places",
+                        "Places that are not replicated",
+                        status.loosePlaces().size()),
                 flag("lockstep_deletions_halted", "1 while no deletion is proposed", status.deletionsHalted() != null),
                 flag(
                         "lockstep_watch_degraded",

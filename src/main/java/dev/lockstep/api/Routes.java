@@ -52,7 +52,7 @@ final class Routes {
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
-            builds{node version commit}""";
+            builds{node version commit} noLeases""";
     private static final String CLUSTER = """
             node version commit now folder entries bytes conflicts committed transfers{bytes from to{node bytes}}
             verdict{kind tone node since title when text steps{text command page} warning done total also}

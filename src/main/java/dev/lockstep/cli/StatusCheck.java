@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 final class StatusCheck {
     private static final int OPEN_FILES_MIN = 4096;
     private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files\\s+(\\d+)");
+    private static final Pattern PLAIN = Pattern.compile("[\\w/.+-]+");
 
     private StatusCheck() {}
 
@@ -23,6 +24,9 @@ final class StatusCheck {
                     "start the other nodes, and check that port and firewall let them through: lockstep members");
         }
         status.path("misfits").forEach(why -> findings.problem(why.asString(), "see docs/upgrading.md"));
+        for (JsonNode place : status.path("loosePlaces")) {
+            findings.problem("the place " + looseness(place), "mend it: " + mending(place));
+        }
         if (!status.path("deletionsHalted").isNull()) {
             findings.problem(
                     "deletions are halted: " + status.path("deletionsHalted").asString(),
@@ -32,6 +36,9 @@ final class StatusCheck {
             findings.warning(
                     "changes are found late: " + status.path("watchReason").asString(),
                     "raise the limit: sysctl fs.inotify.max_user_watches=1048576");
+        }
+        if (status.path("noLeases").isString()) {
+            findings.warning(status.path("noLeases").asString(), "see docs/open-files.md");
         }
         entries(status.path("unplaceable"), "cannot be written into the folder", findings);
         entries(status.path("unreadable"), "cannot be read", findings);
@@ -43,6 +50,19 @@ final class StatusCheck {
             findings.warning(status.path("conflicts") + " conflict copies wait for a decision", "lockstep conflicts");
         }
         openFiles(status.path("pid").asLong(), findings);
+    }
+
+    /// @param place one of `loosePlaces`
+    static String looseness(JsonNode place) {
+        return place.path("directory").asString() + " is not replicated: "
+                + place.path("reason").asString();
+    }
+
+    /// The command for a loose place, quoted for a shell.
+    static String mending(JsonNode place) {
+        String directory = place.path("directory").asString();
+        return "sudo lockstep place "
+                + (PLAIN.matcher(directory).matches() ? directory : "'" + directory.replace("'", "'\\''") + "'");
     }
 
     private static void entries(JsonNode problems, String what, Findings findings) {

@@ -137,6 +137,12 @@ final class StatusText {
     }
 
     private static void appendTroubles(StringBuilder text, String node, JsonNode status) {
+        for (JsonNode place : status.path("loosePlaces")) {
+            line(text, node, "loose place", StatusCheck.looseness(place) + "; mend it: " + StatusCheck.mending(place));
+        }
+        if (status.path("noLeases").isString()) {
+            line(text, node, "warning", status.path("noLeases").asString());
+        }
         if (!status.path("watch").asString().equals("ok")) {
             line(text, node, "watch degraded", status.path("watchReason").asString());
         }

@@ -285,7 +285,9 @@ public final class Node implements AutoCloseable {
                 transfer,
                 ignoreCheck,
                 historyKeeper,
-                ownChecks);
+                ownChecks,
+                isWitness ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder()));
+        sources.noLeases().ifPresent(why -> tell.accept("warning: " + why));
         port.serve(Checks.PREFIX, (caller, method, request) -> checks.serve(method, request));
         watcher.start();
         replica.prefer(terms.precedence());

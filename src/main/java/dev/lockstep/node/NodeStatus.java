@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param pending         number of changes in this folder that are not committed yet
 /// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
 /// @param ownersUnset     users and groups that should own entries but cannot be set, in one line; else empty
+/// @param loosePlaces     places of this folder that are not replicated
+/// @param noLeases        why the node cannot find out that programs have files open, and the remedy; else null
 /// @param misfits         members whose version of Lockstep is incompatible with this one, a sentence for each
 /// @param conflicts       number of conflict copies in the catalog
 /// @param watch           `ok` or `degraded`
@@ -52,6 +54,8 @@ public record NodeStatus(
         List<PathProblem> unreadable,
         List<PathProblem> unsupported,
         String ownersUnset,
+        List<LoosePlace> loosePlaces,
+        @Nullable String noLeases,
         List<String> misfits,
         long conflicts,
         long entries,
@@ -76,6 +80,7 @@ public record NodeStatus(
         unplaceable = List.copyOf(unplaceable);
         unreadable = List.copyOf(unreadable);
         unsupported = List.copyOf(unsupported);
+        loosePlaces = List.copyOf(loosePlaces);
         receiving = List.copyOf(receiving);
         peers = List.copyOf(peers);
     }

@@ -11,6 +11,7 @@ import dev.lockstep.model.Member;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
+import dev.lockstep.state.Places;
 import dev.lockstep.transfer.Transfer;
 import dev.lockstep.verify.PathProblem;
 import dev.lockstep.watch.FolderWatch;
@@ -22,11 +23,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Collects the status of a node from its parts. Any thread.
 ///
 /// @param startedMillis since 1970
+/// @param noLeases      see [LeaseRight#lack]
 record StatusSources(
         NodeConfig config,
         long startedMillis,
@@ -39,7 +42,8 @@ record StatusSources(
         Transfer transfer,
         IgnoreCheck ignoreCheck,
         HistoryKeeper historyKeeper,
-        OwnChecks ownChecks) {
+        OwnChecks ownChecks,
+        Optional<String> noLeases) {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     NodeStatus status() {
@@ -74,6 +78,8 @@ record StatusSources(
                 PathProblem.of(folder.unreadable()),
                 ignoreCheck.after(PathProblem.of(folder.unsupported())),
                 folder.ownersUnset(),
+                LoosePlace.of(Places.ofMachine(), config.folder()),
+                noLeases.orElse(null),
                 port.misfits(),
                 catalog.read(view -> view.conflictCopyCount()),
                 folder.entries(),

@@ -31,6 +31,9 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
         if (member.isNearlyFull()) {
             return new MemberCondition(Tone.LATER, "disk nearly full", Words.bytes(report.getFreeBytes()) + " free");
         }
+        if (member.hasLoosePlace()) {
+            return new MemberCondition(Tone.LATER, Words.count(report.getLoosePlaces(), "loose place"), null);
+        }
         if (member.isHalted()) {
             return new MemberCondition(
                     Tone.LATER,

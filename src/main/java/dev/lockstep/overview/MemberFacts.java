@@ -71,6 +71,10 @@ record MemberFacts(
         return isAnswering && !isFull() && NodeStatus.isNearlyFull(report.getDiskBytes(), report.getFreeBytes());
     }
 
+    boolean hasLoosePlace() {
+        return isAnswering && report.getLoosePlaces() > 0;
+    }
+
     boolean isHalted() {
         return isAnswering && !report.getDeletionsHalted().isEmpty();
     }

@@ -49,6 +49,7 @@ final class OwnReport {
                 .setIsDiskFull(
                         refused.stream().anyMatch(problem -> problem.reason().contains(Errno.NO_SPACE.text())))
                 .setDeletionsHalted(Objects.requireNonNullElse(status.deletionsHalted(), ""))
+                .setLoosePlaces(status.loosePlaces().size())
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())

@@ -78,6 +78,7 @@ public record Verdict(
         }
         facts.those(MemberFacts::isFull).forEach(member -> found.add(full(member)));
         facts.those(MemberFacts::isNearlyFull).forEach(member -> found.add(nearlyFull(member, facts)));
+        facts.those(MemberFacts::hasLoosePlace).forEach(member -> found.add(loose(member, facts)));
         facts.those(MemberFacts::isHalted).forEach(member -> found.add(halted(member, facts)));
         facts.those(MemberFacts::isRefused).forEach(member -> found.add(refused(member)));
         facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
@@ -250,6 +251,18 @@ public record Verdict(
                                 : " are free, and old versions have given way already. Soon new files cannot be placed there."));
         draft.node = member.node();
         draft.steps.add(Advice.of("Free some room on " + member.node() + ", or give it a larger disk."));
+        return draft;
+    }
+
+    private static Finding loose(MemberFacts member, ClusterFacts facts) {
+        Finding draft = new Finding(
+                "place",
+                Tone.LATER,
+                "A place on " + member.node() + " has come loose.",
+                "Its directory is not in the folder, so it neither sends nor receives changes.");
+        draft.node = member.node();
+        draft.steps.add(new Advice(
+                "This names it, and the command that mends it:", on(member, facts, "sudo lockstep doctor"), null));
         return draft;
     }
 
