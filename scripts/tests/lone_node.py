@@ -1,6 +1,7 @@
 """A cluster of one node, for the tests of commands."""
 
 import contextlib
+import itertools
 import os
 import subprocess
 import tempfile
@@ -12,15 +13,16 @@ API = f"127.0.0.1:{PORT + 1}"
 
 
 @contextlib.contextmanager
-def running():
-    """Works in a new directory that everybody may enter, with the node's folder `shared` in it."""
+def running(*wrapper):
+    """Works in a new directory that everybody may enter, with the node's folder `shared` in it, and its first lines in `started`."""
     with tempfile.TemporaryDirectory() as home:
         os.chmod(home, 0o755)
         os.chdir(home)
         os.environ.update(LOCKSTEP_CONFIG=f"{home}/lockstep.toml", LOCKSTEP_LISTEN=f"127.0.0.1:{PORT}", LOCKSTEP_HTTP=API)
-        with subprocess.Popen([PROGRAM, "init", "--folder", "shared"], stderr=subprocess.PIPE, text=True) as node:
+        with subprocess.Popen([*wrapper, PROGRAM, "init", "--folder", "shared"], stderr=subprocess.PIPE, text=True) as node:
             try:
-                assert any(" runs: " in line for line in node.stderr), "the node has ended"
+                write("./started", "".join(itertools.takewhile(lambda line: " runs: " not in line, node.stderr)))
+                assert node.poll() is None, "the node has ended"
                 yield os.path.realpath(home)
             finally:
                 node.terminate()

@@ -1,12 +1,16 @@
 #!/usr/bin/env python3
-"""Tries that `lockstep place` opens no file that was closed. As root; it has mounts and an /etc/fstab of its own."""
+"""Tries that `lockstep place` opens no file that was closed and deletes none unasked, and other commands that need no more
+than its one node. As root; it has mounts and an /etc/fstab of its own."""
 
+import json
 import os
+import select
+import signal
 import subprocess
 import sys
 
 sys.dont_write_bytecode = True
-from lone_node import API, lockstep, run_all, running, write
+from lone_node import API, PORT, PROGRAM, lockstep, run_all, running, write
 
 
 def sh(script):
@@ -77,14 +81,146 @@ def place_is_not_moved():
     assert "fixed is a place" in said, said
 
 
+def ask(path, *options):
+    return subprocess.check_output(["curl", "-s", "--noproxy", "*", *options, f"{API}/v1/{path}"], text=True)
+
+
+def settle():
+    ask("sync", "-H", "Content-Type: application/json", "-d", '{"scan": true}')
+
+
+def in_cluster(directory):
+    settle()
+    return [entry["name"] for entry in json.loads(ask(f"list/{directory}"))["entries"]]
+
+
+def placed(name):
+    write(f"own/{name}/shop", "shop")
+    write(f"own/{name}/sub/blog", "blog")
+    sh(f"chown games:games own/{name}/shop; chmod 640 own/{name}/shop")
+    status, said = lockstep("place", f"own/{name}")
+    assert status == 0, said
+    return os.path.realpath(f"own/{name}")
+
+
+def joining(name, *options):
+    invitation = lockstep("invite")[1].split("lockstep ")[-1].split()[:3]
+    addresses = ["--listen", f"127.0.0.1:{PORT + 2}", "--http", f"127.0.0.1:{PORT + 3}"]
+    return subprocess.Popen([PROGRAM, *invitation, "--folder", name, "--id", name, *addresses, *options], text=True,
+                            stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,
+                            env={**os.environ, "LOCKSTEP_CONFIG": os.path.abspath(f"{name}.toml")})
+
+
+def loose():
+    return [one["directory"] for one in json.loads(ask("status")).get("loosePlaces", [])]
+
+
+def directory_made_anew_is_reported_and_mended():
+    own = placed("sites")
+    sh(f"mv {own} {own}.old; mkdir {own}; echo news >{own}/news")
+    ask("files/sites/late", "-X", "PUT", "-d", "late")
+    for command, code in (("status", 8), ("doctor", 1)):
+        status, said = lockstep(command, "--check")
+        assert status == code and f"lockstep place {own}\n" in said, said
+    status, said = lockstep("place", own)
+    assert status == 0, said
+    assert in_cluster("sites") == ["late", "news", "shop", "sub"] and loose() == []
+    assert sh(f"stat -c '%U %a' {own}/shop; cat {own}/sub/blog {own}.old/shop") == "games 640\nblogshop"
+    assert sh("grep -c /shared/sites /proc/self/mounts") == "1"
+
+
+def purged_directory_is_reported_and_mended():
+    own = placed("purged")
+    sh(f"rm -r {own}")
+    assert in_cluster("purged") == [] and loose() == [own]
+    ask("files/purged/late", "-X", "PUT", "-d", "late")
+    status, said = lockstep("place", own)
+    assert status == 0, said
+    assert in_cluster("purged") == ["late"] and sh(f"cat {own}/late") == "late" and loose() == []
+
+
+def unmounted_place_is_mounted_again_without_a_question():
+    own = placed("unmounted")
+    with joining("other", "--reader", "--writes") as other:
+        try:
+            assert any("done:" in line for line in other.stderr), "the other node has ended"
+            sh("umount -l shared/unmounted")
+            write("other/unmounted/new/late", "late")
+            assert lockstep("sync", "--api", f"127.0.0.1:{PORT + 3}")[0] == 0
+        finally:
+            other.terminate()
+            other.communicate()
+    assert loose() == [own]
+    status, said = lockstep("place", own)
+    assert status == 0, said
+    assert in_cluster("unmounted") == ["new", "shop", "sub"] and sh(f"cat {own}/new/late") == "late"
+
+
+def files_that_this_server_has_lost_are_not_deleted_unasked():
+    own = placed("booted")
+    sh(f"umount -l shared/booted; mv {own} {own}.old; mkdir {own}; cp -a {own}.old/shop {own}")
+    for boot, options in (("true", ["--remove"]), ("true", []), (f"mount --bind {own} shared/booted", [])):
+        sh(boot)
+        status, said = lockstep("place", own, *options)
+        assert status == 1 and "booted/sub/blog" in said and "--yes" in said, said
+        assert in_cluster("booted") == ["shop", "sub"]
+    write(f"{own}/shop", "changed")
+    status, said = lockstep("place", own, "--yes")
+    assert status == 0 and "booted/sub/blog" in said, said
+    assert in_cluster("booted") == ["shop"] and ask("files/booted/shop") == "changed"
+
+
+def loose_place_is_removed_with_the_files_of_the_cluster():
+    own = placed("ended")
+    sh(f"mv {own} {own}.old; mkdir {own}")
+    status, said = lockstep("place", "--remove", own)
+    assert status == 0, said
+    assert in_cluster("ended") == ["shop", "sub"] and "/shared/ended" not in sh("cat /proc/self/mounts /etc/fstab")
+
+
+def node_without_leases_says_so():
+    assert sh("cat started").count("--cap-add LEASE") == 1
+    assert "CAP_LEASE" in json.loads(ask("status"))["noLeases"]
+    for command in ("status", "doctor"):
+        status, said = lockstep(command, "--check")
+        assert status == 0 and "--cap-add LEASE" in said, said
+
+
+def preview_of_a_join_counts_ignored_files_apart():
+    write("shared/.lockstepignore", ".env\ncache/\n")
+    for name in (".env", "cache/page", "mine"):
+        write(f"newcomer/{name}", "own")
+    settle()
+    with joining("newcomer", "--theirs") as newcomer:
+        said = newcomer.stderr.read()
+    assert " 1  only here" in said and " 3  ignored" in said, said
+
+
+def place_is_removed_after_the_program_was_purged():
+    """Ends the node."""
+    own = placed("left")
+    node = os.pidfd_open(json.loads(ask("status"))["pid"])
+    signal.pidfd_send_signal(node, signal.SIGTERM)
+    select.select([node], [], [])
+    os.remove("lockstep.toml")
+    status, said = lockstep("place", "--remove", own)
+    assert status == 0, said
+    assert "/shared/left" not in sh("cat /proc/self/mounts /etc/fstab")
+    assert sh(f"cat shared/left/shop; rm -r shared/left; cat {own}/shop") == "shopshop"
+
+
 def main():
     if sys.argv[1:] != ["apart"]:
         os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.argv[0], "apart"])
-    with running() as home:
+    with running("setpriv", "--bounding-set=-lease") as home:
         sh(f"mkdir upper work; mount -t overlay -o lowerdir=/etc,upperdir={home}/upper,workdir={home}/work overlay /etc")
         try:
-            run_all(closed_parent_is_refused, lists_of_the_cluster_stay, side_that_wins_opens_nothing_of_the_other,
-                    names_in_a_refusal_are_text, place_is_not_moved)
+            run_all(node_without_leases_says_so, preview_of_a_join_counts_ignored_files_apart,
+                    closed_parent_is_refused, lists_of_the_cluster_stay, side_that_wins_opens_nothing_of_the_other,
+                    names_in_a_refusal_are_text, place_is_not_moved, directory_made_anew_is_reported_and_mended,
+                    purged_directory_is_reported_and_mended, unmounted_place_is_mounted_again_without_a_question,
+                    files_that_this_server_has_lost_are_not_deleted_unasked,
+                    loose_place_is_removed_with_the_files_of_the_cluster, place_is_removed_after_the_program_was_purged)
         finally:
             sh(f"grep -o ' {home}/shared/[^ ]*' /proc/self/mounts | xargs -r umount -l; umount -l /etc")
 
