@@ -181,7 +181,7 @@ public final class Node implements AutoCloseable {
         port.admit(known);
         port.serve(
                 JoinAnswers.PREFIX,
-                new JoinAnswers(identity.cluster(), members, catalog, port, InstantSource.system()));
+                new JoinAnswers(identity.cluster(), members, catalog, folder, port, InstantSource.system()));
         port.serve("cluster.", (caller, method, request) -> switch (method) {
             case KnownMembers.LIST -> known.list();
             case MemberAddresses.EXCHANGE -> addresses.exchange(request);
@@ -283,7 +283,9 @@ public final class Node implements AutoCloseable {
                 transfer,
                 ignoreCheck,
                 historyKeeper,
-                ownChecks);
+                ownChecks,
+                isWitness ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder()));
+        sources.noLeases().ifPresent(why -> tell.accept("warning: " + why));
         port.serve(Checks.PREFIX, (caller, method, request) -> checks.serve(method, request));
         watcher.start();
         replica.prefer(terms.precedence());
