@@ -91,6 +91,13 @@ public final class NativeFolderRoot implements FolderRoot {
         }
     }
 
+    long uniqueMount() throws FolderException {
+        return within(scratch -> {
+            require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
+            return Statx.uniqueMount(scratch.struct());
+        });
+    }
+
     /// The stamp of the root, with the kernel's device number.
     private Stamp deviceStamp() throws FolderException {
         return within(scratch -> {

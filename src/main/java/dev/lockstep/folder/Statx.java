@@ -15,6 +15,8 @@ final class Statx {
     /// first.
     private static final int MOUNT = 0x1000 | 0x4000;
 
+    private static final int UNIQUE_MOUNT = 0x4000;
+
     private static final int ASKED = 0x7ff | BIRTH | MOUNT;
     private static final int TOP_OF_MOUNT = 0x2000;
     private static final long NANOS = 1_000_000_000L;
@@ -50,6 +52,11 @@ final class Statx {
     /// The id of the entry's mount; 0 on kernels before 5.8.
     static long mount(MemorySegment statx) {
         return (statx.get(ValueLayout.JAVA_INT, 0) & MOUNT) == 0 ? 0 : statx.get(ValueLayout.JAVA_LONG, 144);
+    }
+
+    /// Like [#mount]; 0 on kernels before 6.8.
+    static long uniqueMount(MemorySegment statx) {
+        return (statx.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT) == 0 ? 0 : mount(statx);
     }
 
     static boolean isTopOfMount(MemorySegment statx) {

@@ -3,6 +3,7 @@ package dev.lockstep.node;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.folder.UniqueMounts;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.PowerLoss;
 import dev.lockstep.replica.PreviousRun;
@@ -57,7 +58,7 @@ public final class LastRun {
     /// Reads the record of the previous run and writes the one of this run durably.
     static LastRun follow(NodeHome home, Machine machine, DurableFiles files, InstantSource clock) throws IOException {
         Optional<RunRecord> before = RunRecord.read(home.state());
-        RunRecord now = RunRecord.begun(machine, home, before);
+        RunRecord now = RunRecord.begun(machine, UniqueMounts::of, home, before);
         Optional<PowerLoss> loss = Optional.empty();
         long lastNanos = RunRecord.lastWriteNanos(home.state());
         long beforeNanos = 0;

@@ -21,7 +21,8 @@ record LeaseRight(Path proc) {
     private static final List<String> ALL_USERS = List.of("0", "0", "4294967295");
     private static final int FILE_SYSTEM_USER = 3;
     private static final int SAMPLED_MAX = 1_000;
-    private static final String RISK = "writes to a file that is open while another server replaces it can be lost: ";
+    private static final String RISK =
+            "writes to an open file can be lost from a minute after another server has replaced it: ";
 
     /// The risk, its cause and the remedy in one line. Empty if the node has the right, if that is unknown, or if it
     /// needs none: an ordinary user's node whose folder has only that user's files.

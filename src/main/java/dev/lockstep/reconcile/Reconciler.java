@@ -299,8 +299,13 @@ public final class Reconciler {
         IndexRecord written = trees.index().record(file);
         Item item = trees.disk().item(file);
         Entry entry = written == null ? null : trees.entry(written.id());
+        // After a kill, only a complete scan shows whether an intended rename was made.
+        boolean isIntended = written != null
+                && written.intent()
+                        .filter(intent -> !intent.spot().equals(written.spot()))
+                        .isPresent();
         boolean isCertain = trees.disk().isComplete()
-                || (item != null && trees.isPlaceAgreed(item) && trees.isReachable(item.spot()));
+                || (item != null && !isIntended && trees.isPlaceAgreed(item) && trees.isReachable(item.spot()));
         if (written == null || trees.undecided().contains(file) || !isCertain) {
             return;
         }

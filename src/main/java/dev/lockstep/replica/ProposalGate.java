@@ -120,8 +120,8 @@ final class ProposalGate {
     /// Whether the folder has the cluster's ignore rules, or older ones that cannot be replaced now.
     private boolean areRulesKnown() {
         Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
-        if (!first.isCaughtUp() || agreed == null || !(agreed.content() instanceof Content.File)) {
-            return first.isCaughtUp();
+        if (agreed == null || !(agreed.content() instanceof Content.File)) {
+            return true;
         }
         IndexRecord record = index.main(agreed.id());
         return record != null
@@ -140,7 +140,7 @@ final class ProposalGate {
             scans.now(FolderRules.PATH);
             return true;
         }
-        if (!areRulesKnown && !top.place().path().equals(FolderRules.PATH)) {
+        if (!first.isCaughtUp() || !(areRulesKnown || top.place().path().equals(FolderRules.PATH))) {
             return true;
         }
         List<RelativePath> ignored = group.stream()

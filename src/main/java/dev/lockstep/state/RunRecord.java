@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,31 +41,46 @@ public record RunRecord(
             """);
 
     /// @param device of the file system
-    /// @param mount  result of [Machine#mount], such as `mnt:[4026531841]/27`
+    /// @param mount  result of [Machine#mount], such as `mnt:[4026531841]/27`. Where the kernel has unique ids,
+    ///     those of the mounts of `/` and of the directory follow, each after a plus sign
     public record MountId(String device, String mount) {
-        static MountId of(Machine machine, Path directory) throws IOException {
-            return new MountId(machine.id(directory).device(), machine.mount(directory));
+        static MountId of(Machine machine, ToLongFunction<Path> uniqueMounts, Path directory) throws IOException {
+            long top = uniqueMounts.applyAsLong(directory.toAbsolutePath().getRoot());
+            long own = uniqueMounts.applyAsLong(directory);
+            return new MountId(
+                    machine.id(directory).device(),
+                    machine.mount(directory) + (top == 0 || own == 0 ? "" : "+" + top + "+" + own));
         }
 
-        /// Mount numbers are comparable only within one mount namespace; another container has its own.
+        /// Mounts are comparable only within one mount namespace; another container has its own. The kernel reuses
+        /// mount numbers, so only a unique id shows that a disk was mounted again in the same place.
         boolean isSame(MountId other) {
-            boolean isSameTable = table().equals(other.table());
-            return device.equals(other.device) && (!isSameTable || mount.equals(other.mount));
+            boolean areUnique = mount.contains("+") && other.mount.contains("+");
+            List<String> own = tableAndMount(areUnique);
+            List<String> theirs = other.tableAndMount(areUnique);
+            return device.equals(other.device) && (!own.getFirst().equals(theirs.getFirst()) || own.equals(theirs));
         }
 
-        private String table() {
-            return mount.substring(0, Math.max(0, mount.lastIndexOf('/')));
+        private List<String> tableAndMount(boolean isUnique) {
+            List<String> parts = List.of(mount.split("\\+", -1));
+            String numbered = parts.getFirst();
+            return isUnique
+                    ? parts.subList(1, parts.size())
+                    : List.of(numbered.substring(0, Math.max(0, numbered.lastIndexOf('/'))), numbered);
         }
     }
 
     /// The record of a run that starts now.
     ///
     /// @param before the previous run, empty for the first one
-    public static RunRecord begun(Machine machine, NodeHome home, Optional<RunRecord> before) throws IOException {
+    /// @param uniqueMounts the unique id of a directory's mount, 0 if there is none
+    public static RunRecord begun(
+            Machine machine, ToLongFunction<Path> uniqueMounts, NodeHome home, Optional<RunRecord> before)
+            throws IOException {
         RunRecord now = new RunRecord(
                 machine.bootId().orElse(""),
-                MountId.of(machine, home.folder()),
-                MountId.of(machine, home.state()),
+                MountId.of(machine, uniqueMounts, home.folder()),
+                MountId.of(machine, uniqueMounts, home.state()),
                 false,
                 false,
                 before.map(RunRecord::syncedIndex).orElse(0L),

@@ -304,11 +304,11 @@ final class CatalogTest {
     void aNewerFormatIsNotApplied() {
         Catalog catalog = new Catalog(new MemoryStore());
         catalog.advance(4);
-        Bytes future = Bytes.wrap(new byte[] {8, 3, 0x1a, 0});
+        Bytes future = Bytes.wrap(new byte[] {8, CommandCodec.FORMAT + 1, 0x1a, 0});
 
         assertThatThrownBy(() -> catalog.apply(5, future))
                 .isInstanceOf(UnknownFormat.class)
-                .hasMessageContaining("entry 5 of the log has format 3");
+                .hasMessageContaining("entry 5 of the log has format " + (CommandCodec.FORMAT + 1));
         assertThat(catalog.appliedIndex()).isEqualTo(4);
         assertThat(catalog.apply(4, future).result()).isEqualTo(Result.REPEATED);
     }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class FormatsTest {
@@ -62,6 +63,30 @@ final class FormatsTest {
         // It runs an older version again.
         formats.reported(WEB2.store(), 0);
         assertThat(formats.mayPropose(2)).isFalse();
+    }
+
+    @Test
+    void marksAreLeftOutUntilEveryMemberReadsThem() {
+        Change marked = new Change.Put(
+                FILE,
+                Optional.empty(),
+                Revision.NONE,
+                content("one"),
+                new Attributes(0644, 0),
+                Set.of(Change.Mark.GENERATED));
+        Change undone = new Change.Undone(FILE, content("two"), new Attributes(0644, 0));
+        Proposal proposal = new Proposal(new OperationId(WEB1.node(), 1, 1), List.of(marked, undone), List.of());
+        formats.reported(WEB2.store(), 2);
+        assertThat(formats.behind()).containsExactly(WEB2);
+        assertThat(formats.encode(proposal).at(1)).as("the format").isEqualTo((byte) 1);
+        assertThat(CommandCodec.decode(formats.encode(proposal)))
+                .contains(new Command.Propose(
+                        new Proposal(proposal.operation(), List.of(create(), Change.nothing()), List.of())));
+
+        formats.reported(WEB2.store(), 3);
+        assertThat(formats.behind()).isEmpty();
+        assertThat(formats.encode(proposal).at(1)).as("the format").isEqualTo((byte) 3);
+        assertThat(CommandCodec.decode(formats.encode(proposal))).contains(new Command.Propose(proposal));
     }
 
     @Test

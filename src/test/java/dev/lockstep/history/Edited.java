@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.assertj.core.api.Assertions;
 
 /// A catalog in which files were edited at given times.
@@ -54,7 +55,7 @@ final class Edited {
                 path.name());
     }
 
-    void write(String name, String text, long atMillis) {
+    void write(String name, String text, long atMillis, Change.Mark... marks) {
         Optional<Entry> before = at(name);
         commit(
                 new Change.Put(
@@ -62,7 +63,8 @@ final class Edited {
                         before.map(Entry::id),
                         before.map(Entry::revision).orElse(Revision.NONE),
                         new Content.File(digest(text), bytes(text).size()),
-                        new Attributes(0644, atMillis)),
+                        new Attributes(0644, atMillis),
+                        Set.of(marks)),
                 atMillis);
     }
 

@@ -21,6 +21,7 @@ import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -122,6 +123,26 @@ final class EqualCopiesTest {
                 .extracting(HistoryRecord::what)
                 .containsExactly(HistoryRecord.What.DELETED, HistoryRecord.What.CONFLICT_COPY);
         assertThat(outcomes).hasSize(1);
+    }
+
+    @Test
+    void aCopyThatSomebodyTriesOutStaysUntilItHasBeenEqualForADay() {
+        edit("f", "one");
+        String copy = conflict("f", "two");
+        now = now.plus(Duration.ofDays(3));
+        edit("f", "two");
+        work();
+        edit("f", "one");
+        edit(copy, "one");
+        now = now.plus(Duration.ofHours(23));
+        copies.review();
+        work();
+        assertThat(find(copy)).isPresent();
+
+        now = now.plus(Duration.ofHours(1));
+        copies.review();
+        work();
+        assertThat(find(copy)).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.lockstep.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Digest;
 import java.util.Comparator;
 import java.util.List;
@@ -123,6 +124,20 @@ final class WorthTest {
         edited.write("log", "one, two", START + minutes(1));
 
         assertThat(worth("one, two", START + minutes(2))).isEqualTo(worth("one", START + minutes(2)));
+    }
+
+    @Test
+    void unfinishedVersionsAreWorthLeastUnlessTheyHoldAWholeOne() {
+        edited.write("dump", "monday", START);
+        edited.write("dump", "tue", START + minutes(1), Change.Mark.UNFINISHED);
+        edited.write("dump", "tuesday", START + minutes(2), Change.Mark.GROWN);
+        edited.write("dump", "tuesday and", START + minutes(3), Change.Mark.GROWN, Change.Mark.UNFINISHED);
+        edited.write("dump", "wed", START + minutes(4), Change.Mark.UNFINISHED);
+        edited.write("dump", "new", START + minutes(5));
+        long now = START + minutes(6);
+
+        assertThat(worth(List.of("tue", "wed"), now)).allMatch(worth -> worth < worth("monday", now));
+        assertThat(worth("tuesday and", now)).isEqualTo(worth("tuesday", now)).isGreaterThan(worth("monday", now));
     }
 
     @Test

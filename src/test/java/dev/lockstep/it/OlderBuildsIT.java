@@ -4,10 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.model.Build;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
@@ -100,6 +111,75 @@ final class OlderBuildsIT {
                     SOON,
                     () -> assertThat(status(cluster)).contains("node1").doesNotContain("Builds"));
         }
+    }
+
+    /// Each node has a log that grows, and a conflict is made with each node while it is stopped for its upgrade.
+    @Test
+    void clusterIsUpgradedWhileLogsGrowAndConflictsAreMade() throws Exception {
+        try (LocalCluster cluster = LocalCluster.planned(3)) {
+            List<String> released = as("b8556545");
+            for (Node node : cluster.nodes()) {
+                node.startUnder(released);
+            }
+            cluster.startAll();
+            Map<String, StringBuffer> logs = new TreeMap<>();
+            for (Node node : cluster.nodes()) {
+                logs.put(node.id() + ".log", new StringBuffer("x".repeat(logs.size() * logs.size() * 300_000)));
+                Files.writeString(node.folder().resolve(node.id() + ".log"), logs.get(node.id() + ".log"));
+            }
+            try (ScheduledExecutorService programs = Executors.newSingleThreadScheduledExecutor()) {
+                Future<?> logging = programs.scheduleWithFixedDelay(
+                        () -> cluster.nodes().forEach(node -> log(node, logs)), 0, 250, TimeUnit.MILLISECONDS);
+                for (Node node : cluster.nodes()) {
+                    upgradeWithAConflict(cluster, node);
+                }
+                assertThat(logging).isNotDone();
+            }
+            cluster.awaitSame(SOON);
+
+            for (Node node : cluster.nodes()) {
+                logs.forEach((name, text) -> assertThat(node.folder().resolve(name))
+                        .hasBinaryContent(text.toString().getBytes(StandardCharsets.UTF_8)));
+                assertThat(node.status().get("conflicts").asLong()).isEqualTo(3);
+            }
+            Path followed = cluster.node(2).folder().resolve("node1.log");
+            Await.until("a log is continued in place", SOON, () -> {
+                try (FileChannel follower = FileChannel.open(followed)) {
+                    log(cluster.node(1), logs);
+                    cluster.awaitSame(SOON);
+                    return follower.size() == Files.size(followed);
+                }
+            });
+        }
+    }
+
+    private static void log(Node node, Map<String, StringBuffer> logs) {
+        StringBuffer text = Objects.requireNonNull(logs.get(node.id() + ".log"));
+        String line = "line at " + text.length() + "\n";
+        try {
+            Files.writeString(node.folder().resolve(node.id() + ".log"), line, StandardOpenOption.APPEND);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        text.append(line);
+    }
+
+    private static void upgradeWithAConflict(LocalCluster cluster, Node node) throws Exception {
+        Node other = cluster.node(node == cluster.node(1) ? 2 : 1);
+        String name = "letter-" + node.id();
+        node.term();
+        Files.writeString(node.folder().resolve(name), "while it was stopped");
+        Files.writeString(other.folder().resolve(name), "first");
+        Await.until(
+                "the first text is committed",
+                SOON,
+                () -> other.face().sync(false, SOON).statusCode() == 200);
+        node.start();
+        cluster.awaitReady(node);
+        Await.until(
+                "the first text is placed",
+                SOON,
+                () -> Files.readString(node.folder().resolve(name)).equals("first"));
     }
 
     private static String status(LocalCluster cluster) throws Exception {

@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.effort.Effort;
+import dev.lockstep.folder.UniqueMounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,7 +32,8 @@ import tools.jackson.databind.JsonNode;
 /// The power goes while files are written on all nodes. Each node's folder and state stand on a disk of their
 /// own, or the folder alone, while the state keeps all that was written. The disk is cut off between two writes;
 /// the journal is replayed before the node starts again, and the machine is said to have booted
-/// (`lockstep.bootId`). The writers sync each file; a file that was not synced yet is not judged.
+/// (`lockstep.bootId`), except where one disk alone is mounted again.
+/// The writers sync each file; a file that was not synced yet is not judged.
 /// `-Dlockstep.rounds` says how often.
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each run says what is on the disks: see found
@@ -86,7 +88,9 @@ final class PowerLossIT {
         for (int round = 0; round < ROUNDS; round++) {
             List<Node> victims = cluster.nodes().subList(0, List.of(3, 1, 2).get(round % 3));
             writeUntilPowerIsLost(random, round, victims);
-            boot(victims);
+            if (victims.size() != 1 || UniqueMounts.of(home) == 0) {
+                boot(victims);
+            }
             try {
                 cluster.startAll();
                 cluster.awaitSame(SOON);

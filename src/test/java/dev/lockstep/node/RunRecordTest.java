@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,8 @@ final class RunRecordTest {
                 home.resolve("state"),
                 new Peers(new TreeMap<>()),
                 Address.parse("127.0.0.1:0"));
-        before = RunRecord.begun(booted("one"), config.home(), Optional.empty()).synced(7, 70);
+        before = RunRecord.begun(booted("one"), _ -> 0, config.home(), Optional.empty())
+                .synced(7, 70);
     }
 
     private Machine booted(String id) throws IOException {
@@ -51,12 +53,12 @@ final class RunRecordTest {
     }
 
     private RunRecord next(String boot, RunRecord last) throws IOException {
-        return RunRecord.begun(booted(boot), config.home(), Optional.of(last));
+        return RunRecord.begun(booted(boot), _ -> 0, config.home(), Optional.of(last));
     }
 
     @Test
     void firstRunFollowsNoLoss() throws Exception {
-        assertThat(RunRecord.begun(booted("one"), config.home(), Optional.empty())
+        assertThat(RunRecord.begun(booted("one"), _ -> 0, config.home(), Optional.empty())
                         .isRecovering())
                 .isFalse();
     }
@@ -73,7 +75,7 @@ final class RunRecordTest {
 
     @Test
     void replicaIsToldOfKills() throws Exception {
-        assertThat(followed()).isEqualTo(PreviousRun.NONE);
+        assertThat(followed()).isEqualTo(new PreviousRun(0, false, -60_000_000_000L, Optional.empty()));
         assertThat(followed()).isEqualTo(new PreviousRun(0, true, -60_000_000_000L, Optional.empty()));
         before.ended().write(new DurableFiles(), config.state());
         assertThat(followed()).isEqualTo(new PreviousRun(7, false, -59_930_000_000L, Optional.empty()));
@@ -113,14 +115,40 @@ final class RunRecordTest {
     /// As when a container is killed and started again: the kernel uses the name of its table once more.
     @Test
     void tableOfMountsIsKnownByItsOtherMounts() throws Exception {
-        RunRecord killed = RunRecord.begun(mounted(21, 27), config.home(), Optional.empty());
-        assertThat(RunRecord.begun(mounted(51, 57), config.home(), Optional.of(killed))
+        RunRecord killed = RunRecord.begun(mounted(21, 27), _ -> 0, config.home(), Optional.empty());
+        assertThat(RunRecord.begun(mounted(51, 57), _ -> 0, config.home(), Optional.of(killed))
                         .isRecovering())
                 .isFalse();
-        assertThat(RunRecord.begun(mounted(21, 28), config.home(), Optional.of(killed))
+        assertThat(RunRecord.begun(mounted(21, 28), _ -> 0, config.home(), Optional.of(killed))
                         .isRecovering())
                 .as("mounted again")
                 .isTrue();
+    }
+
+    @Test
+    void diskThatIsMountedAgainUnderItsOldNumberIsKnownByItsUniqueId() throws Exception {
+        Optional<RunRecord> killed =
+                Optional.of(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), Optional.empty()));
+        assertThat(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), killed)
+                        .isRecovering())
+                .as("the same mount")
+                .isFalse();
+        assertThat(RunRecord.begun(mounted(21, 27), unique(100, 102), config.home(), killed)
+                        .isRecovering())
+                .as("mounted again")
+                .isTrue();
+        assertThat(RunRecord.begun(mounted(21, 27), unique(200, 201), config.home(), killed)
+                        .isRecovering())
+                .as("a service with a new namespace")
+                .isFalse();
+        assertThat(RunRecord.begun(mounted(21, 27), _ -> 0, config.home(), killed)
+                        .isRecovering())
+                .as("no unique ids")
+                .isFalse();
+    }
+
+    private static ToLongFunction<Path> unique(long top, long others) {
+        return path -> path.getParent() == null ? top : others;
     }
 
     private Machine mounted(int root, int number) throws IOException {

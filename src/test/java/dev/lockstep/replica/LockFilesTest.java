@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.watch.Hint;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two people open a document at the same time, and the other node's lock file is committed first.
 final class LockFilesTest {
@@ -150,6 +154,7 @@ final class LockFilesTest {
     @Test
     void listInTheFolderAddsGeneratedFilesAndExceptsBuiltInOnes() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepgenerated"), "\uFEFFsitemap.xml\r\n!Thumbs.db\r\n");
+        Files.writeString(solo.folder.resolve("plan.dwg"), "drawing");
         solo.awaitSettled();
 
         for (String path : List.of("sitemap.xml", "Thumbs.db", ".DS_Store", "plan.dwl2", "~$part.SLDPRT")) {
@@ -160,6 +165,39 @@ final class LockFilesTest {
         assertThat(solo.conflictCopies())
                 .singleElement()
                 .matches(copy -> copy.name().toString().startsWith("Thumbs"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "orders.dwl",
+                "cap64.elc",
+                "templates_c/.htaccess",
+                "storage/framework/views/.gitignore",
+                "__pycache__/notes.txt"
+            })
+    void fileThatPeopleWriteBecomesConflictCopy(String path) throws Exception {
+        Files.createDirectories(solo.folder.resolve(path).getParent());
+        solo.awaitSettled();
+        saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
+        assertThat(solo.files()).hasSize(2).containsValues("ours", "theirs");
+    }
+
+    /// A swap file may have the only copy of unsaved text.
+    @Test
+    void loserIsInTheHistoryOfItsNameAndInTheJournal() throws Exception {
+        RelativePath path = RelativePath.of(".notes.txt.swp");
+        saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
+
+        assertThat(solo.files()).isEqualTo(Map.of(".notes.txt.swp", "theirs"));
+        HistoryRecord newest =
+                solo.catalog.read(view -> view.versions(path).records().getFirst());
+        assertThat(newest.what()).isEqualTo(HistoryRecord.What.DROPPED);
+        assertThat(newest.state().orElseThrow().content()).isEqualTo(SoloFolder.file("ours"));
+        assertThat(solo.names("history"))
+                .contains(SoloFolder.file("ours").digest().toString());
+        JournalLine line = solo.catalog.read(view -> view.journal(0, 9).getLast());
+        assertThat(List.of(line.what(), line.path())).containsExactly(JournalLine.What.DROPPED, path);
     }
 
     @Test

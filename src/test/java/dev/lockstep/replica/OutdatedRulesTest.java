@@ -32,4 +32,25 @@ final class OutdatedRulesTest {
         assertThat(node.recorded("secret")).isNull();
         node.close();
     }
+
+    @Test
+    void newcomerProposesNoFileBeforeItHasTheRulesOfTheCluster(@TempDir Path home) throws Exception {
+        SoloFolder node = new SoloFolder(home);
+        node.wallClock = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
+        Files.writeString(node.folder.resolve(".lockstepignore"), "*.tmp\n");
+        Path app = Files.createDirectory(node.folder.resolve("app"));
+        Files.writeString(app.resolve(".env"), "password");
+        Files.writeString(app.resolve("index.php"), "shared");
+
+        node.launchBehind();
+        node.pass(Duration.ofSeconds(15));
+        node.peerCreates(".lockstepignore", ".env\n");
+        node.replica().caughtUp();
+        node.awaitSettled();
+
+        assertThat(node.recorded("app/index.php")).isNotNull();
+        assertThat(node.recorded("app/.env")).isNull();
+        assertThat(app.resolve(".env")).hasContent("password");
+        node.close();
+    }
 }

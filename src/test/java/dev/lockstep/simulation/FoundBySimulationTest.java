@@ -9,6 +9,7 @@ import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +42,15 @@ final class FoundBySimulationTest {
         lines.add(new Script.Line((long) (atMillis * 1e6), happening));
     }
 
+    /// A failure says all that happened.
     private void assertHolds(Setting setting) {
-        assertThat(Simulation.run(new Script(setting, lines), snapshots, null).violations())
+        Script script = new Script(setting, lines);
+        assertThat(Simulation.run(script, snapshots, null).violations())
+                .as(() -> {
+                    StringJoiner trace = new StringJoiner("\n");
+                    Simulation.run(script, snapshots, trace::add);
+                    return trace.toString();
+                })
                 .isEmpty();
     }
 

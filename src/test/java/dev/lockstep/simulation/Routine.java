@@ -6,6 +6,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -43,7 +44,10 @@ enum Routine {
             case SWAP -> author.swap();
         }
         long tickNanos = author.random.nextBoolean() ? 1 : 4 * MILLI;
-        return new Script(new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true), author.lines);
+        return new Script(
+                new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
+                author.lines,
+                Optional.of(this));
     }
 
     private static final class Author {

@@ -7,7 +7,6 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,16 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the programs of a [Routine] see on the other machines must be what they would see on the first one.
 final class RoutineOracle {
-    /// A node's steps in one turn take no virtual time.
-    private static final long GAP_NANOS_MAX = 0;
-
     private final Simulation simulation;
     private final Routine routine;
     private final Script script;
@@ -41,27 +35,10 @@ final class RoutineOracle {
         private long missingSinceNanos = -1;
     }
 
-    private RoutineOracle(Simulation simulation, Routine routine, Script script) {
+    RoutineOracle(Simulation simulation, Routine routine, Script script) {
         this.simulation = simulation;
         this.routine = routine;
         this.script = script;
-    }
-
-    /// @return null if the script is of no routine
-    static @Nullable RoutineOracle of(Script script, Simulation simulation) {
-        Set<RelativePath> paths = steps(script)
-                .map(step -> switch (step) {
-                    case UserStep.AppendInTurn append -> append.path();
-                    case UserStep.Open open -> open.path();
-                    case UserStep.MakeDirectories make -> make.path();
-                    default -> RelativePath.ROOT;
-                })
-                .collect(Collectors.toSet());
-        return Arrays.stream(Routine.values())
-                .filter(routine -> paths.contains(routine.path))
-                .findFirst()
-                .map(routine -> new RoutineOracle(simulation, routine, script))
-                .orElse(null);
     }
 
     private static Stream<UserStep> steps(Script script) {
@@ -75,9 +52,8 @@ final class RoutineOracle {
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path);
         long nowNanos = simulation.time().nowNanos();
-        if (routine == Routine.SWAP
-                && follower.missingSinceNanos >= 0
-                && nowNanos - follower.missingSinceNanos > GAP_NANOS_MAX) {
+        // A node's steps in one turn take no virtual time.
+        if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path + " for a time");
         }
         if (now == null) {

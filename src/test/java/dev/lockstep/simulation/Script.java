@@ -3,9 +3,16 @@ package dev.lockstep.simulation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// What programs and the world do in one run, in order of time.
-record Script(Setting setting, List<Line> lines) {
+///
+/// @param routine whose promises hold in addition
+record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
+    Script(Setting setting, List<Line> lines) {
+        this(setting, lines, Optional.empty());
+    }
+
     Script {
         List<Line> ordered = new ArrayList<>(lines);
         ordered.sort(Comparator.comparingLong(Line::atNanos));
@@ -105,7 +112,7 @@ record Script(Setting setting, List<Line> lines) {
     }
 
     Script with(List<Line> others) {
-        return new Script(setting, others);
+        return new Script(setting, others, routine);
     }
 
     String text() {

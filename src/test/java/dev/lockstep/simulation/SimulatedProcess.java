@@ -174,6 +174,10 @@ final class SimulatedProcess {
             task.run();
         } finally {
             isReading = false;
+            // Background work hands its end to the loop, which runs no more.
+            if (!isAlive && machine.process() == this) {
+                bury();
+            }
         }
     }
 

@@ -127,7 +127,9 @@ final class Simulation {
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
-        routine = RoutineOracle.of(script, this);
+        routine = script.routine()
+                .map(one -> new RoutineOracle(this, one, script))
+                .orElse(null);
         machines.forEach(SimulatedMachine::start);
         soundnessChanged();
         follower.follow(script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
