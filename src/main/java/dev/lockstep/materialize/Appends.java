@@ -1,5 +1,6 @@
 package dev.lockstep.materialize;
 
+import java.util.Set;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.GrowingCopies;
 import dev.lockstep.content.OpenContent;
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// No lease keeps writers out, because it would make their `open` fail. They keep the file, and this node writes with
 /// O_APPEND, so it never overwrites their bytes. Nor do they overwrite its bytes unseen: see [Writer#isOvertaken].
-record Appends(FolderIndex index, Observation observation, ContentStore contents) {
+///
+/// @param leased owners of files for which the kernel has granted a lease
+record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
+    record Owner(long device, int user) {}
+
     /// An empty file may be a placeholder. It only gets as many bytes as readers see at once: one page.
     private static final int FIRST_BYTES_MAX = 4096;
 
@@ -74,11 +79,17 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
 
     /// False without a lease, and if a program here is in the middle of writing: it wrote last, which leaves mtime and
     /// ctime equal, and has the file open.
-    private static boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
+    private boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
+        Owner owner = new Owner(record.stamp().device(), record.stamp().owner());
+        boolean isWrittenHere = record.stamp().mtimeNanos() == record.stamp().ctimeNanos();
+        if (!isWrittenHere && leased.contains(owner)) {
+            return true;
+        }
         try (ReadLease lease = new ReadLease(at, record.content())) {
-            return lease.isCertain()
-                    && !(lease.isBusy()
-                            && record.stamp().mtimeNanos() == record.stamp().ctimeNanos());
+            if (lease.isCertain() && !lease.isBusy()) {
+                leased.add(owner);
+            }
+            return lease.isCertain() && !(lease.isBusy() && isWrittenHere);
         }
     }
 
@@ -125,10 +136,12 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     ///
     /// @return false if a program has changed the file
     private boolean record(IndexRecord after, Location at) throws IOException {
-        boolean isOpen = ReadLease.isOpen(at, after.content());
-        Stamp now = at.root().stat(at.path());
-        if (now == null || !now.isUnchangedSince(after.stamp())) {
-            return false;
+        boolean isOpen;
+        try (FileHandle file = at.root().openRead(at.path())) {
+            isOpen = file.hasOpenWriters();
+            if (!file.stamp().isUnchangedSince(after.stamp())) {
+                return false;
+            }
         }
         index.put(after.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
         observation.settle(after.inode());

@@ -383,8 +383,8 @@ public final class Reconciler {
         boolean isChanged = !item.spot().equals(base.spot())
                 || !item.content().equals(base.content())
                 || (!isDamaged && isMovedAlong(trees.index(), trees.disk(), item));
-        // A lock file that lost is proposed again: its document is still open here.
-        boolean isLostLock = isDamaged && LockFiles.isOne(item.spot().name(), item.content());
+        // A lock file that lost is proposed again once the winner is deleted: its document is still open here.
+        boolean isLostLock = isDamaged && trees.entry(written.id()) == null && LockFiles.isOne(item.spot().name(), item.content());
         if (isChanged || isLostLock || trees.catalog().isReleased(written.id())) {
             records.add(new Step.Forget(item.inode()));
         } else if (successor != null) {

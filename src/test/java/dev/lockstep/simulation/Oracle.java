@@ -258,7 +258,7 @@ final class Oracle {
             }
         }
         for (Ledger.Owed owed : simulation.ledger().committedBeforeLoss()) {
-            if (owed.kind() == Kind.FILE && !isKept.test(owed)) {
+            if (simulation.isInJournal(owed.digest()) && !isKept.test(owed)) {
                 simulation.violation("lost with the power, though it was committed: " + owed);
             }
         }

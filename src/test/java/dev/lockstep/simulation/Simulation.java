@@ -60,6 +60,7 @@ final class Simulation {
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
+    private final Set<Content> namedContents = new HashSet<>();
     private int stepsLeft = STEPS_MAX;
     private int deaths;
     private long hash = 17;
@@ -344,6 +345,11 @@ final class Simulation {
         return namedPaths;
     }
 
+    /// False for a content that is in the log only in a proposal that the catalog refused for a gap.
+    boolean isInJournal(Digest digest) {
+        return namedContents.stream().anyMatch(one -> one instanceof Content.File file && file.digest().equals(digest));
+    }
+
     List<SimulatedMachine> machines() {
         return machines;
     }
@@ -385,6 +391,7 @@ final class Simulation {
                 follower.committed(catalog, logIndex);
                 for (JournalLine line : catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1))) {
                     namedPaths.add(line.path());
+                    namedContents.add(line.entry().content());
                     ledger.growth().committed(line);
                 }
             }

@@ -88,15 +88,15 @@ final class Soak {
 
     static Script withAnyOptions(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        if (random.nextInt(20) == 0) {
-            return random.nextInt(3) == 0 ? ScriptWriter.ofOneWriter(seed) : Routine.script(seed);
+        if (random.nextInt(50) == 0) {
+            return random.nextInt(4) == 0 ? ScriptWriter.ofOneWriter(seed) : Routine.script(seed);
         }
         ScriptWriter.Options options = OPTIONS.withPowerLosses(random.nextBoolean())
                 .withRules(random.nextInt(4) == 0)
                 .withLocks(random.nextInt(8) == 0)
                 .withRescans(random.nextInt(10) > 0);
         Script script =
-                random.nextInt(50) == 0 ? ScriptWriter.withTrees(seed, options) : ScriptWriter.write(seed, options);
+                random.nextInt(200) == 0 ? ScriptWriter.withTrees(seed, options) : ScriptWriter.write(seed, options);
         script = random.nextBoolean() ? EverydayPrograms.addedTo(script) : script;
         script = random.nextInt(8) == 0 ? script.withFailingDisks() : script;
         script = random.nextInt(8) == 0 ? script.withWitness() : script;
