@@ -246,7 +246,7 @@ final class Draft implements Tree {
 
     private static Journal.Difference loss(HistoryStep step) {
         return new Journal.Difference(
-                JournalLine.What.valueOf(step.what().name()),
+                Journal.ofLoser(step.what() == HistoryRecord.What.UNDONE),
                 step.path().orElseThrow(),
                 null,
                 RecordCodec.encode(Objects.requireNonNull(step.before())),

@@ -72,6 +72,10 @@ final class Journal {
         return Slot.of(before).equals(Slot.of(after)) ? JournalLine.What.ATTRIBUTES : JournalLine.What.MOVED;
     }
 
+    static JournalLine.What ofLoser(boolean isUndone) {
+        return isUndone ? JournalLine.What.UNDONE : JournalLine.What.DROPPED;
+    }
+
     /// Adds the lines of one commit. If a path is too long to be stored, the journal starts anew after the
     /// commit.
     ///

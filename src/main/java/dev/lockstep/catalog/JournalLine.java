@@ -36,9 +36,9 @@ public record JournalLine(
         DELETED,
         /// The entry became ignored. It left the catalog, but the nodes keep their files.
         FORGOTTEN,
-        /// See [HistoryRecord.What#DROPPED].
+        /// A generated file lost a conflict.
         DROPPED,
-        /// See [HistoryRecord.What#UNDONE].
+        /// A node that takes no changes has undone one.
         UNDONE;
 
         /// Whether no entry changed: the line only names a version, in `before`.

@@ -131,7 +131,7 @@ public final class DoubtfulFiles {
 
     /// Any thread.
     ///
-    /// @return what follows on the control loop
+    /// @return the next step, for the control loop
     private Runnable read(Watched one) {
         Displaced displaced = one.displaced();
         try (FileHandle file = displaced.file().root().openRead(displaced.file().path())) {

@@ -85,6 +85,10 @@ final class Parcels implements AutoCloseable {
 
     /// @param path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
+        if (store.inFolder().isGrown(content.digest())) {
+            // A call transfers only the new end.
+            return CompletableFuture.completedFuture(Arrival.REFUSED);
+        }
         Shipment item = new Shipment(content, path, new CompletableFuture<>());
         Optional<Arrival> refusal = peers.computeIfAbsent(peer, Peer::new).add(item);
         refusal.ifPresent(item.arrival()::complete);

@@ -128,9 +128,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     private void send(NodeId peer, Content.File content, Optional<RelativePath> path, Majority majority) {
         Runnable call = () -> answer(majority, () -> stageAt(peer, content, path));
-        if (content.sizeBytes() > Limits.INLINE_BYTES_MAX
-                && content.sizeBytes() <= LARGE_BYTES
-                && !store.inFolder().isGrown(content.digest())) {
+        if (content.sizeBytes() > Limits.INLINE_BYTES_MAX && content.sizeBytes() <= LARGE_BYTES) {
             var _ = parcels.send(peer, content, path).thenAccept(arrival -> count(arrival, majority, call));
         } else {
             call.run();

@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.effort.Effort;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.RenameMode;
@@ -237,6 +238,22 @@ final class FoundBySimulationTest {
             happens(8001, new Happening.Killed(3, step));
             happens(16_000, new Happening.Started(3));
             assertHolds(FINE);
+        }
+    }
+
+    /// The directory makes way for a new one of its name, and belongs inside that.
+    @Test
+    void aFileThatIsSavedInADirectoryWhileItMakesWayIsReplicated() {
+        for (int operation = 1; operation < 90; operation += Effort.of(4, 1, 1)) {
+            lines.clear();
+            acts(700, 1, new UserStep.MakeDirectories(at("a")), 0);
+            acts(3000, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 0);
+            acts(3000, 1, new UserStep.MakeDirectories(at("a")), 0);
+            acts(3000, 1, new UserStep.Rename(at("t"), at("a/old"), RenameMode.NO_REPLACE), 0);
+            acts(3049, 2, new UserStep.Open(1, at("a/report"), UserStep.Opening.EXCLUSIVE), operation);
+            acts(3049, 2, new UserStep.Write(1, 1, 4500), 1);
+            acts(3049, 2, new UserStep.Close(1), 1);
+            assertHolds(FINE.withoutRescans());
         }
     }
 
