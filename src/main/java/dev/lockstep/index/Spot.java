@@ -1,15 +1,28 @@
 package dev.lockstep.index;
 
+import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import org.jspecify.annotations.Nullable;
 
 /// A name in a directory of this disk, taken or free.
 public record Spot(Inode directory, Name name) {
-    /// The name that an entry has while it makes way for another one. It stays in the folder, so that changes by
-    /// programs are found.
-    public static Spot aside(Inode directory, EntryId entry) {
-        return new Spot(directory, Name.of("lockstep-moving-" + entry.value()));
+    private static final String ASIDE = "lockstep-moving-";
+
+    /// A name for an entry that makes way for another one. It stays in the folder, so that changes by programs are
+    /// found.
+    public static Spot aside(Inode directory, EntryId entry, Predicate<Spot> isFree) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> new Spot(directory, Name.of(ASIDE + entry.value() + (number == 1 ? "" : "-" + number))))
+                .filter(isFree)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Whether it is a name from [#aside].
+    public boolean isAside(EntryId entry) {
+        return (name + "-").startsWith(ASIDE + entry.value() + "-");
     }
 
     @Override

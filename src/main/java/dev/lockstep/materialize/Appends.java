@@ -1,6 +1,5 @@
 package dev.lockstep.materialize;
 
-import java.util.Set;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.GrowingCopies;
 import dev.lockstep.content.OpenContent;
@@ -22,6 +21,7 @@ import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.Observation;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Continues a file in place that grew in place on its own node, so that programs which follow the file read each line

@@ -209,10 +209,10 @@ public final class DoubtfulFiles {
     }
 
     private boolean putBeside(IndexRecord main, Displaced displaced) throws IOException {
-        Spot aside = Spot.aside(main.spot().directory(), main.id());
+        Spot aside = Spot.aside(main.spot().directory(), main.id(), name -> index.at(name) == null);
         Location to = locations.of(aside);
         Stamp stamp = displaced.file().root().stat(displaced.file().path());
-        if (to == null || stamp == null || index.at(aside) != null) {
+        if (to == null || stamp == null) {
             return false;
         }
         // The other file's stamp, so that the next scan reads this one.

@@ -78,7 +78,7 @@ final class Arrangement {
                 setAside(item, occupant);
             }
         } else if (trees.isUntouched(occupant)
-                && (trees.isAlive(occupant) || isDeleted(occupant))
+                && (trees.isAlive(occupant) || (isDeleted(occupant) && mayTakeNameOf(item, occupant)))
                 && used.add(occupant.inode())) {
             used.add(item.inode());
             exchanges.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant)));
@@ -121,6 +121,16 @@ final class Arrangement {
         return false;
     }
 
+    /// A deleted directory comes back if a program saves a file in it, and must not do so under a reserved name.
+    private boolean mayTakeNameOf(Item item, Item occupant) {
+        return !(occupant.content().isDirectory() && isAside(item));
+    }
+
+    private boolean isAside(Item item) {
+        IndexRecord record = trees.index().record(item.inode());
+        return record != null && item.spot().isAside(record.id());
+    }
+
     private boolean isDeleted(Item item) {
         IndexRecord record = trees.index().record(item.inode());
         return record != null && trees.entry(record.id()) == null && trees.isUntouched(item);
@@ -133,8 +143,8 @@ final class Arrangement {
                 ? null
                 : trees.index().main(entry.id());
         Item next = record == null ? null : trees.disk().item(record.inode());
-        return next != null
-                && !next.spot().equals(spot)
+        Item occupant = next == null ? null : trees.disk().at(spot);
+        return next != null && !next.spot().equals(spot) && (occupant == null || mayTakeNameOf(next, occupant))
                 && (next.isRead() ? trees.isUntouched(next) : trees.isPlaceAgreed(next));
     }
 
@@ -190,7 +200,7 @@ final class Arrangement {
         IndexRecord record = trees.index().record(item.inode());
         Inode directory = beside.spot().directory();
         return record != null
-                && !item.spot().equals(Spot.aside(directory, record.id()))
+                && !(isAside(item) && item.spot().directory().equals(directory))
                 && used.add(item.inode())
                 && steps.add(new Step.SetAside(item, directory));
     }

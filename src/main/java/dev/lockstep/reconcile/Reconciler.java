@@ -336,7 +336,7 @@ public final class Reconciler {
 
     /// Whether it is a replaced file that was brought back, because a program has written to it since.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
-        return item.spot().equals(Spot.aside(record.spot().directory(), record.id()))
+        return item.spot().isAside(record.id())
                 && !item.content().equals(record.content());
     }
 
@@ -384,7 +384,9 @@ public final class Reconciler {
                 || !item.content().equals(base.content())
                 || (!isDamaged && isMovedAlong(trees.index(), trees.disk(), item));
         // A lock file that lost is proposed again once the winner is deleted: its document is still open here.
-        boolean isLostLock = isDamaged && trees.entry(written.id()) == null && LockFiles.isOne(item.spot().name(), item.content());
+        boolean isLostLock = isDamaged
+                && trees.entry(written.id()) == null
+                && LockFiles.isOne(item.spot().name(), item.content());
         if (isChanged || isLostLock || trees.catalog().isReleased(written.id())) {
             records.add(new Step.Forget(item.inode()));
         } else if (successor != null) {

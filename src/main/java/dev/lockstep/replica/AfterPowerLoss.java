@@ -1,5 +1,9 @@
 package dev.lockstep.replica;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
+import dev.lockstep.transfer.PeerContents;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -47,6 +51,8 @@ final class AfterPowerLoss {
     /// Revisions of a file that are compared with its content.
     private static final int REVISIONS_MAX = 64;
 
+    private static final int FETCH_SECONDS_MAX = 30;
+
     private final PowerLoss loss;
     private final Catalog catalog;
     private final FolderIndex index;
@@ -54,6 +60,7 @@ final class AfterPowerLoss {
     private final FolderRoot folder;
     private final Locations locations;
     private final ContentStore contents;
+    private final PeerContents peers;
     private final Set<Inode> read = new HashSet<>();
     /// The results of reading in the background.
     private final Map<Item, Optional<HistoryRecord>> revisions = new HashMap<>();
@@ -61,21 +68,15 @@ final class AfterPowerLoss {
     private boolean isReading;
     private @Nullable Map<Long, HistoryRecord> recent;
 
-    AfterPowerLoss(
-            PowerLoss loss,
-            Catalog catalog,
-            FolderIndex index,
-            Observation observation,
-            FolderRoot folder,
-            Locations locations,
-            ContentStore contents) {
+    AfterPowerLoss(PowerLoss loss, FolderReplica.Parts parts, Observation observation, Locations locations) {
         this.loss = loss;
-        this.catalog = catalog;
-        this.index = index;
+        this.catalog = parts.catalog();
+        this.index = parts.index();
         this.observation = observation;
-        this.folder = folder;
+        this.folder = parts.root();
         this.locations = locations;
-        this.contents = contents;
+        this.contents = parts.contents();
+        this.peers = parts.peers();
     }
 
     /// Finds the revisions of damaged files in the background: comparing a large file with many takes minutes.
@@ -96,7 +97,7 @@ final class AfterPowerLoss {
             background.run(
                     () -> {
                         Map<Item, Optional<HistoryRecord>> found = new HashMap<>();
-                        unread.forEach((item, path) -> found.put(item, revision(item, path)));
+                        unread.forEach((item, path) -> found.put(item, provenRevision(item, path)));
                         return found;
                     },
                     found -> {
@@ -233,6 +234,31 @@ final class AfterPowerLoss {
     }
 
     // --- revisions ---
+
+    /// Like [#revision], but fetches a content that only its time has matched, and compares the bytes: a program's
+    /// edit can have the time of a revision. Blocks.
+    private Optional<HistoryRecord> provenRevision(Item item, RelativePath path) {
+        Optional<HistoryRecord> found = revision(item, path);
+        if (!(found.flatMap(HistoryRecord::state).map(HistoryRecord.State::content).orElse(null) instanceof Content.File whole) || whole.equals(item.content())) {
+            return found;
+        }
+        try {
+            if (contents.has(whole.digest())) {
+                return found;
+            }
+            peers.fetch(whole, Optional.empty()).get(FETCH_SECONDS_MAX, TimeUnit.SECONDS);
+            Optional<HistoryRecord> proven = revision(item, path);
+            if (!found.get().isCurrent()) {
+                contents.stagedToHistory(whole.digest());
+            }
+            return proven;
+        } catch (IOException | ExecutionException | TimeoutException unavailable) {
+            return found;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return found;
+        }
+    }
 
     private Optional<HistoryRecord> revision(Item item, RelativePath path) {
         IndexRecord record = index.record(item.inode());

@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
@@ -10,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Builds up to `b8556545` renamed an entry that had to make way into the directory of staged files.
 final class OlderAsideTest {

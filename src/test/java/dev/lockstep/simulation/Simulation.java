@@ -347,7 +347,9 @@ final class Simulation {
 
     /// False for a content that is in the log only in a proposal that the catalog refused for a gap.
     boolean isInJournal(Digest digest) {
-        return namedContents.stream().anyMatch(one -> one instanceof Content.File file && file.digest().equals(digest));
+        return namedContents.stream()
+                .anyMatch(
+                        one -> one instanceof Content.File file && file.digest().equals(digest));
     }
 
     List<SimulatedMachine> machines() {
