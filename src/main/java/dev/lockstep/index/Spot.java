@@ -1,9 +1,9 @@
 package dev.lockstep.index;
 
-import java.util.stream.IntStream;
-import java.util.function.Predicate;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A name in a directory of this disk, taken or free.
@@ -14,7 +14,8 @@ public record Spot(Inode directory, Name name) {
     /// found.
     public static Spot aside(Inode directory, EntryId entry, Predicate<Spot> isFree) {
         return IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> new Spot(directory, Name.of(ASIDE + entry.value() + (number == 1 ? "" : "-" + number))))
+                .mapToObj(number ->
+                        new Spot(directory, Name.of(ASIDE + entry.value() + (number == 1 ? "" : "-" + number))))
                 .filter(isFree)
                 .findFirst()
                 .orElseThrow();

@@ -34,7 +34,9 @@ record Moves(
 
     StepResult setAside(Item item, Inode directory, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
-        return record == null ? changed(at) : move(item, Spot.aside(directory, record.id(), name -> observation.at(name) == null), at);
+        return record == null
+                ? changed(at)
+                : move(item, Spot.aside(directory, record.id(), name -> observation.at(name) == null), at);
     }
 
     StepResult move(Item item, Spot to, Location at) throws IOException {

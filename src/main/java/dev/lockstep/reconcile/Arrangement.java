@@ -144,7 +144,9 @@ final class Arrangement {
                 : trees.index().main(entry.id());
         Item next = record == null ? null : trees.disk().item(record.inode());
         Item occupant = next == null ? null : trees.disk().at(spot);
-        return next != null && !next.spot().equals(spot) && (occupant == null || mayTakeNameOf(next, occupant))
+        return next != null
+                && !next.spot().equals(spot)
+                && (occupant == null || mayTakeNameOf(next, occupant))
                 && (next.isRead() ? trees.isUntouched(next) : trees.isPlaceAgreed(next));
     }
 

@@ -336,8 +336,7 @@ public final class Reconciler {
 
     /// Whether it is a replaced file that was brought back, because a program has written to it since.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
-        return item.spot().isAside(record.id())
-                && !item.content().equals(record.content());
+        return item.spot().isAside(record.id()) && !item.content().equals(record.content());
     }
 
     /// Whether a program has renamed its temporary file to the name of a generated one.

@@ -1,9 +1,5 @@
 package dev.lockstep.replica;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import dev.lockstep.transfer.PeerContents;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -27,6 +23,7 @@ import dev.lockstep.reconcile.Item;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.Observation;
+import dev.lockstep.transfer.PeerContents;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,7 +239,11 @@ final class AfterPowerLoss {
     /// edit can have the time of a revision. Blocks.
     private Optional<HistoryRecord> provenRevision(Item item, RelativePath path) {
         Optional<HistoryRecord> found = revision(item, path);
-        if (!(found.flatMap(HistoryRecord::state).map(HistoryRecord.State::content).orElse(null) instanceof Content.File whole) || whole.equals(item.content())) {
+        if (!(found.flatMap(HistoryRecord::state)
+                                .map(HistoryRecord.State::content)
+                                .orElse(null)
+                        instanceof Content.File whole)
+                || whole.equals(item.content())) {
             return found;
         }
         try {
@@ -321,6 +325,8 @@ final class AfterPowerLoss {
         if (placed != null && revisions.isEmpty()) {
             revisions.add(placed);
         }
+        // No file of this node was placed from a loser.
+        revisions.removeIf(revision -> revision.what().isLoser());
         return revisions;
     }
 

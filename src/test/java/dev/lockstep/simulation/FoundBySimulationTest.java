@@ -783,51 +783,64 @@ final class FoundBySimulationTest {
 
     @Test
     void aSyncedFileWithTheTimeOfARevisionIsNotTakenForItsTornCopy() {
-happens(247.253, new Happening.PowerLostEverywhere());
-happens(485.580, new Happening.Started(2));
-happens(485.580, new Happening.Started(3));
-happens(485.580, new Happening.Started(4));
-happens(661.476, new Happening.PowerLost(4, 47));
-acts(700.000, 2, new UserStep.MakeDirectories(at(".#b")), 4);
-acts(715.016, 4, new UserStep.Open(3, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
-acts(715.175, 4, new UserStep.Write(3, 4, 4500), 0);
-acts(715.288, 3, new UserStep.Open(2, at(".#b"), UserStep.Opening.TRUNCATE), 0);
-acts(715.465, 4, new UserStep.Sync(3), 4);
-acts(715.880, 3, new UserStep.Write(2, 3, 4500), 0);
-acts(716.740, 3, new UserStep.Close(2), 0);
-assertHolds(new Setting(102277, 4, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true));
-}
+        happens(247.253, new Happening.PowerLostEverywhere());
+        happens(485.580, new Happening.Started(2));
+        happens(485.580, new Happening.Started(3));
+        happens(485.580, new Happening.Started(4));
+        happens(661.476, new Happening.PowerLost(4, 47));
+        acts(700.000, 2, new UserStep.MakeDirectories(at(".#b")), 4);
+        acts(715.016, 4, new UserStep.Open(3, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
+        acts(715.175, 4, new UserStep.Write(3, 4, 4500), 0);
+        acts(715.288, 3, new UserStep.Open(2, at(".#b"), UserStep.Opening.TRUNCATE), 0);
+        acts(715.465, 4, new UserStep.Sync(3), 4);
+        acts(715.880, 3, new UserStep.Write(2, 3, 4500), 0);
+        acts(716.740, 3, new UserStep.Close(2), 0);
+        assertHolds(new Setting(102277, 4, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true));
+    }
 
     @Test
     void anEditThatKeepsTheTimeAndSurvivesALossIsKept() {
-happens(720.480, new Happening.CutOff(4));
-acts(850.366, 2, new UserStep.MakeDirectories(at("c")), 0);
-acts(851.140, 2, new UserStep.Open(1, at("c/b"), UserStep.Opening.EXCLUSIVE), 0);
-acts(1104.628, 2, new UserStep.Write(1, 2, 1), 0);
-happens(1189.459, new Happening.CutOff(2));
-happens(1533.952, new Happening.PowerLost(4, 54));
-happens(1787.867, new Happening.Healed());
-acts(1843.669, 3, new UserStep.MakeDirectories(at("a/b")), 6);
-acts(1843.669, 3, new UserStep.MakeSymlink(at("a/b/b"), "../outside/3"), 11);
-acts(2139.486, 2, new UserStep.Rename(at("c"), at("b"), RenameMode.REPLACE), 0);
-acts(3247.408, 2, new UserStep.Sneak(at("b/b"), 8), 0);
-happens(3267.276, new Happening.PowerLostEverywhere());
-assertHolds(new Setting(102368, 4, 4000000, false, 4, 200000000, true, true, false, false));
-}
+        happens(720.480, new Happening.CutOff(4));
+        acts(850.366, 2, new UserStep.MakeDirectories(at("c")), 0);
+        acts(851.140, 2, new UserStep.Open(1, at("c/b"), UserStep.Opening.EXCLUSIVE), 0);
+        acts(1104.628, 2, new UserStep.Write(1, 2, 1), 0);
+        happens(1189.459, new Happening.CutOff(2));
+        happens(1533.952, new Happening.PowerLost(4, 54));
+        happens(1787.867, new Happening.Healed());
+        acts(1843.669, 3, new UserStep.MakeDirectories(at("a/b")), 6);
+        acts(1843.669, 3, new UserStep.MakeSymlink(at("a/b/b"), "../outside/3"), 11);
+        acts(2139.486, 2, new UserStep.Rename(at("c"), at("b"), RenameMode.REPLACE), 0);
+        acts(3247.408, 2, new UserStep.Sneak(at("b/b"), 8), 0);
+        happens(3267.276, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(102368, 4, 4000000, false, 4, 200000000, true, true, false, false));
+    }
 
     @Test
     void aDeletedDirectoryDoesNotComeBackUnderAReservedName() {
-acts(700.000, 1, new UserStep.MakeDirectories(at("c/b")), 0);
-acts(700.655, 1, new UserStep.Open(2, at("c/b/c"), UserStep.Opening.TRUNCATE), 0);
-acts(701.984, 3, new UserStep.MakeDirectories(at("a")), 0);
-acts(845.104, 1, new UserStep.Write(2, 3, 1), 2);
-happens(1531.965, new Happening.CutOff(2));
-acts(1654.350, 5, new UserStep.MakeDirectories(at("c/c")), 0);
-acts(1654.511, 5, new UserStep.MakeSymlink(at("c/c/a"), "../outside/10"), 0);
-acts(1733.688, 1, new UserStep.Rename(at("c/b/c"), at("t"), RenameMode.REPLACE), 0);
-acts(1733.688, 1, new UserStep.RemoveTree(at("c")), 0);
-acts(1733.688, 1, new UserStep.Rename(at("t"), at("c"), RenameMode.REPLACE), 0);
-happens(2622.678, new Happening.Killed(2, 0));
-assertHolds(new Setting(103908, 5, 1, true, 18, 2000000, true, true, false, true));
-}
+        acts(700.000, 1, new UserStep.MakeDirectories(at("c/b")), 0);
+        acts(700.655, 1, new UserStep.Open(2, at("c/b/c"), UserStep.Opening.TRUNCATE), 0);
+        acts(701.984, 3, new UserStep.MakeDirectories(at("a")), 0);
+        acts(845.104, 1, new UserStep.Write(2, 3, 1), 2);
+        happens(1531.965, new Happening.CutOff(2));
+        acts(1654.350, 5, new UserStep.MakeDirectories(at("c/c")), 0);
+        acts(1654.511, 5, new UserStep.MakeSymlink(at("c/c/a"), "../outside/10"), 0);
+        acts(1733.688, 1, new UserStep.Rename(at("c/b/c"), at("t"), RenameMode.REPLACE), 0);
+        acts(1733.688, 1, new UserStep.RemoveTree(at("c")), 0);
+        acts(1733.688, 1, new UserStep.Rename(at("t"), at("c"), RenameMode.REPLACE), 0);
+        happens(2622.678, new Happening.Killed(2, 0));
+        assertHolds(new Setting(103908, 5, 1, true, 18, 2000000, true, true, false, true));
+    }
+
+    @Test
+    void aFileThatALossHasEmptiedIsNotTakenForAnEmptyLoser() {
+        happens(5066.903, new Happening.PowerLostEverywhere());
+        acts(7438.046, 2, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 0);
+        acts(7438.046, 2, new UserStep.Write(9000014, 9000015, 1), 19);
+        acts(7438.046, 3, new UserStep.Open(9000016, at(".a.swp"), UserStep.Opening.TRUNCATE), 13);
+        happens(8568.082, new Happening.Started(1));
+        happens(8568.082, new Happening.Started(2));
+        happens(8568.082, new Happening.Started(3));
+        happens(11491.370, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(14431, 3, 4000000, false, 17, 200000000, true, true, false, true));
+    }
 }

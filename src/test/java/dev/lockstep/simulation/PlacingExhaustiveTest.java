@@ -54,13 +54,11 @@ final class PlacingExhaustiveTest {
             List.of(new UserStep.ChangeMode(A, 0600)),
             List.of(new UserStep.MakeDirectories(D), new UserStep.Rename(D, A, RenameMode.EXCHANGE)));
 
-    /// Sequences that show two of the known failures of `docs/inside/simulation.md`, both with a directory that was
-    /// just made: a name is missing for a moment, or a kill gives the directory a conflict name. No other violation
-    /// is allowed in them, and one that is mended has to leave this list.
-    private static final Set<Integer> KNOWN = Set.of(95, 150, 1650, 1775);
+    /// Sequences that show a known failure of `docs/inside/simulation.md`: a name is missing for a moment. No other
+    /// violation is allowed in them, and one that is mended has to leave this list.
+    private static final Set<Integer> KNOWN = Set.of(150, 1775);
 
-    private static final Pattern ABOUT_A_NAME = Pattern.compile(
-            "node \\d has \\S+ no more, which is always there|one writer alone got conflict copies: .*|the node of the only writer changes \\S+");
+    private static final Pattern ABOUT_A_NAME = Pattern.compile("node \\d has \\S+ no more, which is always there");
 
     private final AtomicLong runs = new AtomicLong();
 

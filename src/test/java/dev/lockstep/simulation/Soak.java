@@ -140,9 +140,8 @@ final class Soak {
                 for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
                     Simulation.Ending ending = Simulation.run(writer.apply(seed), snapshots, null);
                     if (!ending.violations().isEmpty()) {
-                        String line =
-                                "seed " + seed + ": " + ending.violations().getFirst() + " ("
-                                        + ending.violations().size() + ")";
+                        String line = "seed " + seed + ": " + String.join("; ", ending.violations()) + " ("
+                                + ending.violations().size() + ")";
                         System.out.println(line);
                         found.add(line);
                     }

@@ -1,0 +1,100 @@
+package dev.lockstep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.folder.RenameMode;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.simulation.Script.Happening;
+import dev.lockstep.simulation.UserStep.Opening;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The failures that `docs/inside/simulation.md` lists, each as its shortest script. None loses bytes or leaves
+/// different
+/// ones. One that is mended moves to [FoundBySimulationTest].
+final class KnownFailuresTest {
+    private final List<Script.Line> lines = new ArrayList<>();
+
+    @TempDir
+    private Path snapshots;
+
+    @BeforeAll
+    static void silence() {
+        Soak.silence();
+    }
+
+    private void acts(double atMillis, int machine, UserStep step, int afterOperations) {
+        happens(atMillis, new Happening.Acts(machine, step, afterOperations));
+    }
+
+    private void happens(double atMillis, Happening happening) {
+        lines.add(new Script.Line((long) (atMillis * 1e6), happening));
+    }
+
+    private void assertShows(Setting setting, String violation) {
+        assertThat(Simulation.run(new Script(setting, lines), snapshots, null).violations())
+                .isNotEmpty()
+                .allMatch(one -> one.matches(violation));
+    }
+
+    private static RelativePath at(String path) {
+        return RelativePath.of(path);
+    }
+
+    /// Its revision has another path by now, so nothing shows that no program wrote these bytes.
+    @Test
+    void tornFileIsReplicatedUnderANewName() {
+        acts(700.000, 1, new UserStep.Open(1, at("a"), Opening.TRUNCATE), 0);
+        acts(933.628, 3, new UserStep.Open(2, at("a"), Opening.TRUNCATE), 2);
+        acts(938.757, 3, new UserStep.Close(2), 0);
+        acts(963.555, 1, new UserStep.Open(3, at("a"), Opening.TRUNCATE), 0);
+        acts(1102.956, 2, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 4);
+        acts(1131.254, 2, new UserStep.MakeDirectories(at("a/a")), 0);
+        acts(1131.512, 2, new UserStep.Rename(at("t"), at("a/a/a"), RenameMode.REPLACE), 29);
+        acts(1658.593, 1, new UserStep.Write(3, 4, 1), 0);
+        acts(1727.542, 1, new UserStep.Close(1), 0);
+        happens(4140.368, new Happening.PowerLost(2, 60));
+        happens(4190.368, new Happening.Started(2));
+        happens(4218.826, new Happening.CutOff(2));
+        acts(4641.729, 3, new UserStep.RemoveTree(at("a")), 5);
+        acts(4641.729, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        assertShows(
+                new Setting(100173, 3, 1, false, 4, 2000000, true, true, false, true),
+                "node 2 proposes damage as an edit: recovered-.*");
+    }
+
+    /// A list is set while another node makes the file a symlink; the next file there inherits it on all nodes but one.
+    @Test
+    void accessListOutlivesASymlink() {
+        acts(1018.816, 3, new UserStep.Open(5, at("a"), Opening.TRUNCATE), 0);
+        acts(1034.358, 3, new UserStep.Close(5), 0);
+        acts(5792.146, 2, new UserStep.ChangeMode(at("a"), 493), 0);
+        acts(5792.146, 3, new UserStep.RemoveTree(at("a")), 26);
+        acts(5792.146, 3, new UserStep.MakeSymlink(at("a"), "b/a/15"), 0);
+        acts(6523.232, 1, new UserStep.Open(11, at("~a"), Opening.TRUNCATE), 0);
+        acts(6523.512, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 3);
+        assertShows(
+                new Setting(107556, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true),
+                "node 1 has at a: file 644  (.*), wanted: file 645 \\S+ \\1");
+    }
+
+    /// The directory takes the name of another one right after the file was closed.
+    @Test
+    void fileArrivesAfterTheDirectoryThatItWasClosedIn() {
+        acts(700.000, 1, new UserStep.MakeDirectories(at("e")), 0);
+        acts(700.000, 1, new UserStep.Open(1, at("e/f0"), Opening.TRUNCATE), 0);
+        acts(700.000, 1, new UserStep.Close(1), 0);
+        happens(1221.010, new Happening.CutOff(3));
+        acts(3750.000, 1, new UserStep.MakeDirectories(at("e.next")), 0);
+        acts(3762.349, 1, new UserStep.Open(45, at("e.next/f0"), Opening.TRUNCATE), 0);
+        acts(3849.902, 1, new UserStep.Rename(at("e"), at("e.next"), RenameMode.EXCHANGE), 10);
+        acts(3876.233, 1, new UserStep.RemoveTree(at("e.next")), 0);
+        assertShows(
+                new Setting(2010246, 3, 4000000, true, Long.MAX_VALUE, 2000000, true, true, false, true),
+                "node \\d has \\S+ no more, which is always there");
+    }
+}
