@@ -122,9 +122,9 @@ final class OlderBuildsIT {
                 node.startUnder(released);
             }
             cluster.startAll();
-            Map<String, StringBuffer> logs = new TreeMap<>();
+            Map<String, StringBuilder> logs = new TreeMap<>();
             for (Node node : cluster.nodes()) {
-                logs.put(node.id() + ".log", new StringBuffer("x".repeat(logs.size() * logs.size() * 300_000)));
+                logs.put(node.id() + ".log", new StringBuilder("x".repeat(logs.size() * logs.size() * 300_000)));
                 Files.writeString(node.folder().resolve(node.id() + ".log"), logs.get(node.id() + ".log"));
             }
             try (ScheduledExecutorService programs = Executors.newSingleThreadScheduledExecutor()) {
@@ -153,8 +153,8 @@ final class OlderBuildsIT {
         }
     }
 
-    private static void log(Node node, Map<String, StringBuffer> logs) {
-        StringBuffer text = Objects.requireNonNull(logs.get(node.id() + ".log"));
+    private static void log(Node node, Map<String, StringBuilder> logs) {
+        StringBuilder text = Objects.requireNonNull(logs.get(node.id() + ".log"));
         String line = "line at " + text.length() + "\n";
         try {
             Files.writeString(node.folder().resolve(node.id() + ".log"), line, StandardOpenOption.APPEND);
