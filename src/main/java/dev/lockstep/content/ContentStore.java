@@ -42,6 +42,7 @@ public final class ContentStore {
     private final OldContents old;
     private final Prefixes prefixes;
     private final GrowingCopies growing;
+    private final UndoneContents undone = new UndoneContents(this);
     private volatile Room.Maker maker = NOTHING_GIVES_WAY;
 
     private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
@@ -88,6 +89,10 @@ public final class ContentStore {
 
     public OldContents old() {
         return old;
+    }
+
+    public UndoneContents undone() {
+        return undone;
     }
 
     // --- staged ---
@@ -379,7 +384,8 @@ public final class ContentStore {
             }
         }
         OpenContent found = inFolder.open(digest);
-        return found == null ? prefixes.open(digest) : found;
+        found = found == null ? prefixes.open(digest) : found;
+        return found == null ? undone.open(digest) : found;
     }
 
     /// Like [#open], but also opens a proposed file that has grown since, as log files do: it still begins with
@@ -433,6 +439,7 @@ public final class ContentStore {
             throws IOException {
         OpenContent open = verifies ? open(content.digest()) : openUnverified(content.digest());
         OpenContent own = open instanceof OpenFile file ? file.toSend(content, verifies) : open;
+        own = own instanceof JoinedContent joined ? joined.verified(content) : own;
         return own == null ? inFolder.openBeginning(path, content) : own;
     }
 

@@ -1,8 +1,10 @@
 package dev.lockstep.history;
 
+import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
@@ -10,12 +12,15 @@ import dev.lockstep.transfer.Holders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 
 /// Prepares old contents for a proposal. Any thread; blocks.
 record ContentPreparation(ContentSearch search, Edits edits) {
     /// @param path shown to users with the progress of the transfer
     Prepared prepare(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
-        switch (search.open(file)) {
+        ContentSearch wider = search.including(undoers(file, path));
+        wider.adopt(file);
+        switch (wider.open(file)) {
             case ContentSearch.Found.Nowhere(Holders holders) -> {
                 return new Prepared.Nowhere(FolderHistory.unavailable(path.toString(), file, holders));
             }
@@ -28,6 +33,11 @@ record ContentPreparation(ContentSearch search, Edits edits) {
             }
         }
         return edits.isSpread(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
+    }
+
+    private Set<NodeId> undoers(Content.File file, RelativePath path) {
+        return FolderHistory.undoers(edits.read(view -> view.versions(path).records()).stream()
+                .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));
     }
 
     private static Bytes all(OpenContent content) throws IOException {

@@ -24,9 +24,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the current and old revisions of paths, and their contents. Any thread; may block.
@@ -68,7 +71,9 @@ public final class FolderHistory {
         if (read.lines().isEmpty()) {
             return missing(path, read.live());
         }
-        Holders holders = search.holders(digests(read.lines()));
+        Set<NodeId> undoers = undoers(read.lines().stream());
+        Holders holders = search.including(undoers).holders(digests(read.lines()));
+        Holders amongVoters = search.withoutSilentReaders(holders);
         String current = read.live()
                 .filter(entry -> !entry.content().isDirectory())
                 .map(entry -> entry.revision().toString())
@@ -80,9 +85,20 @@ public final class FolderHistory {
                         read.index(),
                         current,
                         read.lines().stream()
-                                .map(line -> line(line, read.live(), holders, isShown))
+                                .map(line -> line(line, read.live(), isUndone(line) ? holders : amongVoters, isShown))
                                 .toList(),
                         names(holders.unreached())));
+    }
+
+    private static boolean isUndone(HistoryRecord line) {
+        return line.what() == HistoryRecord.What.UNDONE;
+    }
+
+    /// The nodes that have undone these versions, and may be the only ones with their bytes.
+    static Set<NodeId> undoers(Stream<HistoryRecord> lines) {
+        return lines.filter(FolderHistory::isUndone)
+                .map(line -> line.by().node())
+                .collect(Collectors.toSet());
     }
 
     private static <T> ReadResult<T> missing(RelativePath path, Optional<Entry> live) {
@@ -179,19 +195,23 @@ public final class FolderHistory {
         if (index.isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
-        record Chosen(long index, Optional<HistoryRecord.State> state, Optional<Entry> live) {}
-        Chosen read =
-                catalog.walk(view -> new Chosen(view.appliedIndex(), state(view, path, revision), view.find(path)));
+        record Chosen(long index, Optional<HistoryRecord.State> state, Optional<Entry> live, Set<NodeId> undoers) {}
+        Chosen read = catalog.walk(view -> new Chosen(
+                view.appliedIndex(),
+                state(view, path, revision),
+                view.find(path),
+                undoers(revision.flatMap(asked -> view.history(path, asked)).stream())));
         if (read.state().isEmpty()) {
             return revision.isEmpty()
                     ? missing(path, read.live())
                     : new ReadResult.Missing<>("no revision " + revision.get() + " of " + path + " is known");
         }
         HistoryRecord.State state = read.state().get();
-        return found(path, state, read.index());
+        return found(path, state, read.index(), search.including(read.undoers()));
     }
 
-    private ReadResult<FileRevision> found(RelativePath path, HistoryRecord.State state, long index) {
+    private static ReadResult<FileRevision> found(
+            RelativePath path, HistoryRecord.State state, long index, ContentSearch search) {
         return new ReadResult.Found<>(index, new FileRevision(path, state.contentRevision(), state.content(), search));
     }
 
@@ -207,7 +227,7 @@ public final class FolderHistory {
                     ? missing(path, found)
                     : new ReadResult.Found<>(at, state(found.get()));
         });
-        return then.then(state -> found(path, state, at));
+        return then.then(state -> found(path, state, at, search));
     }
 
     private static HistoryRecord.State state(Entry entry) {

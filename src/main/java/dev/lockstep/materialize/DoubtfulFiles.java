@@ -141,11 +141,7 @@ public final class DoubtfulFiles {
                 return () -> giveBack(displaced, stamp);
             }
             if (!one.isHistory()) {
-                takenOut.contents()
-                        .copyToHistory(
-                                displaced.content(),
-                                displaced.file().root(),
-                                displaced.file().path());
+                takenOut.copyToHistory(displaced.content(), displaced.file());
             }
             return () -> {
                 compare(new Watched(displaced, stamp, true, one.untilNanos()), false);

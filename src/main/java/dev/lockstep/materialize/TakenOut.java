@@ -44,11 +44,13 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         throw new IOException("no name is free for " + path);
     }
 
-    /// Moves an old revision into the history.
+    /// Moves an old revision into the history, unless it was undone and has a copy.
     void keep(Content content, Location file, Stamp stamp) throws IOException {
-        if (!(content instanceof Content.File old)) {
+        Content.File old =
+                content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
+        if (old == null) {
             file.root().unlink(file.path());
-        } else if (stamp.links() == 1 && file.directory().equals(beside)) {
+        } else if (old.equals(content) && stamp.links() == 1 && file.directory().equals(beside)) {
             contents.keepDisplaced(old.digest(), file.path());
         } else if (old.sizeBytes() > Staging.PROMPT_BYTES_MAX) {
             workers.execute(() -> copyLater(old, file));
@@ -59,7 +61,7 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
 
     /// Like [#keep] for a file that the last run left behind; done on return.
     void keepNow(Content.File old, Location file) throws IOException {
-        if (file.directory().equals(beside)) {
+        if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
             contents.keepDisplaced(old.digest(), file.path());
         } else {
             copy(old, file);
@@ -71,6 +73,7 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
     /// @return false if it has to be copied instead
     boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
         return stamp.links() == 1
+                && old.equals(contents.undone().toKeep(old))
                 && file.directory().equals(beside)
                 && contents.files().linkUnverified(old.digest(), file.path());
     }
@@ -87,8 +90,16 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
     /// Copies instead of renaming: programs may write to the file through its other names, or it is on another
     /// disk.
     private void copy(Content.File old, Location file) throws IOException {
-        contents.copyToHistory(old, file.root(), file.path());
+        copyToHistory(old, file);
         file.root().unlink(file.path());
+    }
+
+    /// Copies the bytes that no copy of an undone file has. Any thread.
+    void copyToHistory(Content.File old, Location file) throws IOException {
+        Content.File lacking = contents.undone().toKeep(old);
+        if (lacking != null) {
+            contents.copyToHistory(lacking, file.root(), file.path());
+        }
     }
 
     private void copyLater(Content.File old, Location file) {

@@ -25,7 +25,6 @@ import dev.lockstep.consensus.ratis.PeerPort;
 import dev.lockstep.consensus.ratis.RatisConfig;
 import dev.lockstep.consensus.ratis.RatisConsensus;
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.history.Deposit;
 import dev.lockstep.history.HistoryKeeper;
@@ -59,7 +58,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -210,13 +208,11 @@ public final class Node implements AutoCloseable {
                 folder,
                 storage.place().root(),
                 storage.place().staged(),
-                new UndoneFiles(folder, storage.home(), InstantSource.system()),
+                storage.undone(),
                 storage.durability(),
                 contents,
                 transfer,
-                command -> refusal()
-                        .map(why -> CompletableFuture.<Long>failedFuture(new IOException(why)))
-                        .orElseGet(() -> consensus.propose(command)),
+                new ReaderGate(terms, config.node(), consensus)::propose,
                 members.formats()::encode,
                 (work, onDefect) -> new LoopThread("folder-loop", work, onDefect),
                 workers,
@@ -244,8 +240,8 @@ public final class Node implements AutoCloseable {
         FolderAudit audit = new FolderAudit(config.node(), catalog, index, folder);
         FolderComparison folders =
                 new FolderComparison(barrier, isWitness ? audit::catalogOnly : audit::tree, deepVerify, questions);
-        ContentSearch search =
-                new ContentSearch(config.node(), withWitness::voters, questions::call, contents, transfer);
+        ContentSearch search = new ContentSearch(
+                config.node(), withWitness::voters, questions::others, questions::call, contents, transfer);
         this.requests = Requests.of(storage, consensus, members, transfer, search, replica, progress);
         HistoryKeeper historyKeeper = new HistoryKeeper(
                 config.node(),

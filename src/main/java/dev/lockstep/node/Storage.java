@@ -5,12 +5,14 @@ import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.MarkerKeeper;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,7 +27,8 @@ record Storage(
         Durability durability,
         Catalog catalog,
         FolderIndex index,
-        ContentStore contents) {
+        ContentStore contents,
+        UndoneFiles undone) {
 
     /// Opens it, and removes files that the last run left incomplete.
     static Storage open(
@@ -57,7 +60,8 @@ record Storage(
         if (lastRun.powerLoss().isPresent()) {
             contents.files().removeTorn(lastRun.durableNanos());
         }
-        return new Storage(folder, home, place, keeper, durability, catalog, index, contents);
+        UndoneFiles undone = new UndoneFiles(folder, home, contents, InstantSource.system());
+        return new Storage(folder, home, place, keeper, durability, catalog, index, contents, undone);
     }
 
     /// The marker was read by path; the directory opened since then may be another one.

@@ -181,7 +181,7 @@ final class OpenProposals implements TurnTaker {
     /// Begins to copy the content of a large file if no majority has it.
     boolean isContentCopied(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
-        if (file == null || !isLarge(file) || copies.isCopied(file)) {
+        if (file == null || !isLarge(file) || copies.isCopied(file) || precedences.isUndoing()) {
             return true;
         }
         IndexRecord agreed = proposed.agreed().getFirst();

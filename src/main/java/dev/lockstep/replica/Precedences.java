@@ -6,6 +6,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
@@ -16,13 +17,13 @@ import dev.lockstep.reconcile.Step;
 import dev.lockstep.scan.Background;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /// Applies a [Precedence] other than the log's to changes in the folder. Owned by the control loop.
 ///
 /// To undo a change, it is decided here instead of in the log: the index takes the file as it is for an outdated
-/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog.
-final class Precedences {
+/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog. Before
+/// that, a written file gets a copy, and a line that [UndoneLines] sends to the history.
+final class Precedences implements TurnTaker {
     /// No catalog has entries from here on.
     private static final long NO_ENTRY = 1L << 62;
 
@@ -46,6 +48,10 @@ final class Precedences {
     private final Locations locations;
     private final UndoneFiles undone;
     private final Background background;
+    private final LongSupplier clock;
+    /// Groups whose copies could not be kept, oldest first. They count as pending, which bounds their number.
+    private final Deque<Failed> failed = new ArrayDeque<>();
+
     private volatile Precedence precedence = Precedence.LOG;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private long lastId = NO_ENTRY;
@@ -56,12 +62,24 @@ final class Precedences {
         void decided(Step.ProposedChange proposed, Optional<Outcome> outcome);
     }
 
-    Precedences(Catalog catalog, FolderIndex index, Locations locations, UndoneFiles undone, Background background) {
-        this.catalog = catalog;
-        this.index = index;
+    private enum Keeping {
+        DONE,
+        /// A file is no longer as it was observed.
+        CHANGED,
+        FAILED
+    }
+
+    private record Version(UndoneFiles.Written file, Change.Undone line) {}
+
+    private record Failed(long retryAtNanos, Runnable withdraw) {}
+
+    Precedences(FolderReplica.Parts parts, Locations locations, Background background) {
+        this.catalog = parts.catalog();
+        this.index = parts.index();
         this.locations = locations;
-        this.undone = undone;
+        this.undone = parts.undone();
         this.background = background;
+        this.clock = parts.clock();
     }
 
     /// Any thread.
@@ -106,40 +124,81 @@ final class Precedences {
 
     /// Keeps the written files in the background, and then decides all changes, in order.
     void undo(List<Step.ProposedChange> group, Undone then) {
-        Map<IndexRecord, RelativePath> written = new HashMap<>();
-        for (Step.ProposedChange proposed : group) {
-            if (proposed.change().first() instanceof Change.Put put
-                    && !put.content().isDirectory()) {
-                IndexRecord file = proposed.agreed().getFirst();
-                written.put(
-                        file,
-                        Objects.requireNonNullElse(
-                                locations.path(file.spot()), put.place().path()));
-            }
-        }
-        Consumer<Boolean> decide = areKept -> group.forEach(
-                proposed -> then.decided(proposed, areKept ? Optional.of(outcome(proposed)) : Optional.empty()));
+        List<Version> written =
+                group.stream().flatMap(proposed -> version(proposed).stream()).toList();
         if (written.isEmpty()) {
             // Names are freed before the files that have taken them are decided.
-            background.loop().execute(() -> decide.accept(true));
+            background.loop().execute(() -> decide(group, Keeping.DONE, then));
         } else {
-            background.run(() -> keep(written), decide);
+            background.run(() -> keep(written), keeping -> decide(group, keeping, then));
         }
     }
 
-    private boolean keep(Map<IndexRecord, RelativePath> files) {
+    /// The file or symlink that a change has written.
+    private Optional<Version> version(Step.ProposedChange proposed) {
+        if (!(proposed.change().first() instanceof Change.Put put)
+                || put.content().isDirectory()) {
+            return Optional.empty();
+        }
+        IndexRecord file = proposed.agreed().getFirst();
+        RelativePath path = Objects.requireNonNullElse(
+                locations.path(file.spot()), put.place().path());
+        IndexRecord before = put.entry().map(index::main).orElse(null);
+        Content held = before == null ? null : before.content();
+        boolean isCommitted = before != null && before.revision().logIndex() > 0;
+        Content live = put.entry()
+                .map(id -> catalog.<@Nullable Entry>read(view -> view.entry(id)))
+                .map(Entry::content)
+                .orElse(null);
+        return Optional.of(new Version(
+                new UndoneFiles.Written(path, file, isCommitted ? held : live, isCommitted ? null : held),
+                new Change.Undone(put.place(), put.content(), put.attributes())));
+    }
+
+    /// On a worker.
+    private Keeping keep(List<Version> versions) {
         try {
-            for (Map.Entry<IndexRecord, RelativePath> file : files.entrySet()) {
-                if (!undone.keep(file.getValue(), file.getKey())) {
-                    return false;
+            for (Version version : versions) {
+                if (!undone.keep(version.file())) {
+                    return Keeping.CHANGED;
                 }
+                undone.unsent().add(UndoneLines.encode(version.line()));
             }
-            return true;
+            return Keeping.DONE;
         } catch (IOException notKept) {
             warn(notKept);
-            java.util.concurrent.locks.LockSupport.parkNanos(RETRY.toNanos());
-            return false;
+            return Keeping.FAILED;
         }
+    }
+
+    private void decide(List<Step.ProposedChange> group, Keeping keeping, Undone then) {
+        Runnable withdraw = () -> group.forEach(proposed -> then.decided(proposed, Optional.empty()));
+        switch (keeping) {
+            case CHANGED -> withdraw.run();
+            case FAILED -> failed.addLast(new Failed(clock.getAsLong() + RETRY.toNanos(), withdraw));
+            case DONE ->
+                group.forEach(proposed -> {
+                    undone.use()
+                            .undid(
+                                    proposed.change().first() instanceof Change.Put put
+                                                    && !put.content().isDirectory()
+                                            ? put.place().path()
+                                            : null);
+                    then.decided(proposed, Optional.of(outcome(proposed)));
+                });
+        }
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        while (restNanos(nowNanos) == 0) {
+            failed.removeFirst().withdraw().run();
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return failed.isEmpty() ? NEVER : Math.max(0, failed.getFirst().retryAtNanos() - nowNanos);
     }
 
     private void warn(IOException cause) {

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds contents on any node of the cluster. Calls block; use virtual threads.
 public final class ContentSearch {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+    /// Readers may be off for weeks.
+    private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
+
     private static final int RECEIVING_MAX = 4;
     /// A content that moves into or out of the folder is in no known place until the index has it. All nodes move
     /// it at the same moment, just after the commit.
@@ -36,19 +40,48 @@ public final class ContentSearch {
 
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
+    private final Supplier<List<NodeId>> others;
+    /// Asked in addition to the voters.
+    private final Set<NodeId> undoers;
+
     private final PeerLink link;
     private final ContentStore store;
     private final Transfer transfer;
-    private final Semaphore receiving = new Semaphore(RECEIVING_MAX);
+    private final Semaphore receiving;
 
     /// @param voters all voting nodes, including this one
+    /// @param others all other members, including readers
     public ContentSearch(
-            NodeId self, Supplier<List<NodeId>> voters, PeerLink link, ContentStore store, Transfer transfer) {
+            NodeId self,
+            Supplier<List<NodeId>> voters,
+            Supplier<List<NodeId>> others,
+            PeerLink link,
+            ContentStore store,
+            Transfer transfer) {
         this.self = self;
         this.voters = voters;
         this.link = link;
         this.store = store;
         this.transfer = transfer;
+        this.others = others;
+        this.undoers = Set.of();
+        this.receiving = new Semaphore(RECEIVING_MAX);
+    }
+
+    private ContentSearch(ContentSearch usual, Set<NodeId> undoers) {
+        this.self = usual.self;
+        this.voters = usual.voters;
+        this.link = usual.link;
+        this.store = usual.store;
+        this.transfer = usual.transfer;
+        this.others = usual.others;
+        this.undoers = Set.copyOf(undoers);
+        this.receiving = usual.receiving;
+    }
+
+    /// A search for undone versions, which also asks the nodes that have undone them, as long as these are members.
+    public ContentSearch including(Set<NodeId> nodes) {
+        return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
     }
 
     /// The result of a search for a content.
@@ -73,16 +106,29 @@ public final class ContentSearch {
         return new Holders(holders, unreached);
     }
 
+    /// A reader that does not answer leaves open only whether its own undone versions are gone.
+    public Holders withoutSilentReaders(Holders holders) {
+        SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
+        unreached.retainAll(voters.get());
+        return new Holders(holders.byContent(), unreached);
+    }
+
     private void ask(List<Digest> asked, Map<Digest, SortedSet<NodeId>> holders, SortedSet<NodeId> unreached)
             throws IOException {
         Bytes request = Transfer.some(asked);
         Map<NodeId, CompletableFuture<Bytes>> answers = new HashMap<>();
-        for (NodeId peer : voters.get()) {
+        List<NodeId> voting = voters.get();
+        Set<NodeId> peers = new TreeSet<>(voting);
+        undoers.stream()
+                .filter(node -> node.equals(self) || others.get().contains(node))
+                .forEach(peers::add);
+        for (NodeId peer : peers) {
             answers.put(
                     peer,
                     peer.equals(self)
                             ? CompletableFuture.completedFuture(transfer.serve(Transfer.HAS, request))
-                            : link.call(peer, Transfer.HAS, request, ASK_TIMEOUT));
+                            : link.call(
+                                    peer, Transfer.HAS, request, voting.contains(peer) ? ASK_TIMEOUT : READER_TIMEOUT));
         }
         answers.forEach((peer, answer) -> {
             try {
@@ -168,6 +214,14 @@ public final class ContentSearch {
             return null;
         } finally {
             receiving.release();
+        }
+    }
+
+    /// Copies an undone version into this node's history, from where [Transfer] can pass it on.
+    public void adopt(Content.File content) throws IOException {
+        if (!undoers.isEmpty() && !store.has(content.digest())) {
+            boolean _ =
+                    copyToHistory(content, holders(List.of(content.digest())).of(content.digest()));
         }
     }
 

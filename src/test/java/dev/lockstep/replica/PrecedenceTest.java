@@ -2,24 +2,37 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.content.OpenContent;
+import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Precedence;
+import dev.lockstep.model.Proposal;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PrecedenceTest {
     /// No events say that the files are closed, so they have to look old.
     private static final InstantSource LATER = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
+
+    private static final String LARGE = "123456789\n".repeat(4000);
 
     @TempDir
     Path home;
@@ -58,7 +73,9 @@ final class PrecedenceTest {
         assertThat(node.files()).isEqualTo(Map.of("site/same", "same", "site/page", "new page", "site/added", "added"));
         assertThat(node.folder.resolve("site/gone")).doesNotExist();
         assertThat(undone(node)).containsExactlyInAnyOrder("site/page: old page", "site/gone/long ago: deleted");
-        assertThat(node.proposals()).isZero();
+        node.untilAsserted(() -> assertThat(versions(node, "site/page")).containsExactly("old page"));
+        node.untilAsserted(
+                () -> assertThat(versions(node, "site/gone/long ago")).containsExactly("deleted"));
         node.close();
     }
 
@@ -79,10 +96,7 @@ final class PrecedenceTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void everyChangeOnAReaderIsUndoneAndNoWrittenFileIsLost(int seed) throws Exception {
-        SoloFolder node = new SoloFolder(home);
-        node.precedence = Precedence.THEIRS;
-        node.wallClock = LATER;
-        node.startWithLog();
+        SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
             node.peerMakesDirectory(directory);
@@ -109,8 +123,174 @@ final class PrecedenceTest {
             assertThat(node.files()).isEqualTo(agreed);
             assertThat(undone(node).stream().map(line -> line.split(": ")[1])).containsAll(written);
         }
-        assertThat(node.proposals()).isZero();
+        assertThat(node.catalog.<Long>read(view -> view.entries())).isEqualTo(9);
         node.close();
+    }
+
+    @Test
+    void linesOfAReaderThatIsCutOffSurviveAKillAndAreSentOnce() throws Exception {
+        SoloFolder node = reader();
+        var _ = node.holdProposals();
+        int count = Proposal.CHANGES_MAX + 6;
+        for (int i = 0; i < count; i++) {
+            Files.writeString(node.folder.resolve("upload" + i), "text " + i);
+        }
+        Files.createSymbolicLink(node.folder.resolve("link"), Path.of("upload0"));
+        var _ = node.replica().barrier(true);
+        node.until(() -> node.files().isEmpty());
+        Files.writeString(node.folder.resolve("upload0"), "again");
+        var _ = node.replica().barrier(true);
+        node.until(() -> node.files().isEmpty());
+
+        node.stop();
+        node.holdProposals().complete(null);
+        node.startAfterKill();
+
+        node.untilAsserted(() -> assertThat(versions(node, "upload0")).containsExactly("again", "text 0"));
+        for (int i = 1; i < count; i++) {
+            assertThat(versions(node, "upload" + i)).containsExactly("text " + i);
+        }
+        assertThat(versions(node, "link")).containsExactly("-> upload0");
+        assertThat(node.names("history")).isEmpty();
+        node.close();
+    }
+
+    @Test
+    void lineThatWasCommittedJustBeforeAKillIsNotRepeated() throws Exception {
+        SoloFolder node = reader();
+        CompletableFuture<Void> commit = node.holdProposals();
+        Files.writeString(node.folder.resolve("upload"), "text");
+        var _ = node.replica().barrier(true);
+        node.until(() -> node.files().isEmpty() && node.proposals() > 0);
+        node.isLogCut = true;
+        commit.complete(null);
+        node.until(() -> !versions(node, "upload").isEmpty());
+
+        node.stop();
+        node.isLogCut = false;
+        node.startAfterKill();
+        node.pass(Duration.ofSeconds(10));
+
+        assertThat(versions(node, "upload")).containsExactly("text");
+        node.close();
+    }
+
+    @Test
+    void linesWaitForAnOlderMemberWithoutFillingTheLog() throws Exception {
+        SoloFolder node = reader();
+        node.hasOlderMember = true;
+        Files.writeString(node.folder.resolve("upload"), "text");
+        node.awaitSettled();
+        node.pass(Duration.ofSeconds(30));
+        assertThat(node.files()).isEmpty();
+        assertThat(node.proposals()).isZero();
+
+        node.hasOlderMember = false;
+
+        node.untilAsserted(() -> assertThat(versions(node, "upload")).containsExactly("text"));
+        node.close();
+    }
+
+    @Test
+    void lineThatIsAddedToALargeFileCostsItsOwnBytes() throws Exception {
+        SoloFolder node = readerWithLog();
+
+        for (String line : List.of("one", "two")) {
+            Files.writeString(node.folder.resolve("app.log"), line, StandardOpenOption.APPEND);
+            serve(node, LARGE);
+            node.awaitSettled();
+        }
+
+        assertThat(node.files()).isEqualTo(Map.of("app.log", LARGE));
+        assertThat(undone(node))
+                .containsExactlyInAnyOrder("app.log.added-after-40000: one", "app.log.added-after-40000: two");
+        assertThat(node.names("history")).isEmpty();
+        node.untilAsserted(() -> assertThat(versions(node, "app.log")).containsExactly(LARGE + "two", LARGE + "one"));
+        node.close();
+    }
+
+    @Test
+    void logThatStaysOpenHasOneCopyAndItsBaseOutlivesTheNextRevision() throws Exception {
+        SoloFolder node = readerWithLog();
+
+        try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {
+            for (String line : List.of("one", "two")) {
+                int before = versions(node, "app.log").size();
+                log.write(line.getBytes(StandardCharsets.UTF_8));
+                var _ = node.replica().barrier(true);
+                node.until(() -> versions(node, "app.log").size() > before);
+            }
+            node.peerEdits("app.log", "rotated");
+        }
+        node.awaitSettled();
+
+        assertThat(node.files()).isEqualTo(Map.of("app.log", "rotated"));
+        assertThat(undone(node)).containsExactly("app.log.added-after-40000: onetwo");
+        assertThat(node.names("history"))
+                .containsExactly(SoloFolder.file(LARGE).digest().toString());
+        assertThat(versions(node, "app.log")).containsExactly(LARGE + "onetwo", LARGE + "one");
+        node.close();
+    }
+
+    @Test
+    void largeFileWithAnotherBeginningIsKeptWholeAndOnce() throws Exception {
+        SoloFolder node = readerWithLog();
+
+        Files.writeString(node.folder.resolve("app.log"), "new" + LARGE);
+        serve(node, LARGE);
+        node.awaitSettled();
+
+        assertThat(undone(node)).containsExactly("app.log: new" + LARGE);
+        assertThat(node.names("history")).isEmpty();
+        node.untilAsserted(() -> assertThat(versions(node, "app.log")).containsExactly("new" + LARGE));
+        node.close();
+    }
+
+    private SoloFolder reader() throws Exception {
+        SoloFolder node = new SoloFolder(home);
+        node.precedence = Precedence.THEIRS;
+        node.wallClock = LATER;
+        node.startWithLog();
+        return node;
+    }
+
+    private SoloFolder readerWithLog() throws Exception {
+        SoloFolder node = reader();
+        serve(node, LARGE);
+        node.peerCommits(new Change.Put(
+                node.place("app.log"),
+                Optional.empty(),
+                Revision.NONE,
+                SoloFolder.file(LARGE),
+                new Attributes(0644, 1_000_000_000L)));
+        node.awaitSettled();
+        return node;
+    }
+
+    /// In place of the servers, from which a reader fetches.
+    private static void serve(SoloFolder node, String text) throws IOException {
+        node.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
+    }
+
+    /// The undone versions that `log` shows for a path, as `cat` gives them; newest first.
+    private static List<String> versions(SoloFolder node, String path) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (HistoryRecord line :
+                node.catalog.walk(view -> view.versions(RelativePath.of(path)).records())) {
+            if (line.what() == HistoryRecord.What.UNDONE) {
+                texts.add(text(node, line.state().orElseThrow().content()));
+            }
+        }
+        return texts;
+    }
+
+    private static String text(SoloFolder node, Content content) throws IOException {
+        if (content instanceof Content.Symlink(Bytes target)) {
+            return "-> " + target.toUtf8();
+        }
+        try (OpenContent open = node.contents().openVerified((Content.File) content)) {
+            return open == null ? "gone" : open.first(open.sizeBytes()).toUtf8();
+        }
     }
 
     private static void change(Path folder, Random random, String text) throws IOException {

@@ -98,7 +98,7 @@ final class SimulatedProcess {
                 folder,
                 state,
                 ContentStore.STAGED,
-                new UndoneFiles(folder, state, InstantSource.fixed(Instant.EPOCH)),
+                new UndoneFiles(folder, state, store, InstantSource.fixed(Instant.EPOCH)),
                 new Durability(
                         List.of(folder, state),
                         () -> simulation.time().nowNanos(),

@@ -1,0 +1,160 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.catalog.Command;
+import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.content.UnsentLines;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.model.OperationId;
+import dev.lockstep.model.Outcome;
+import dev.lockstep.model.Proposal;
+import dev.lockstep.scan.Background;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proposes a [Change.Undone] for each line of [UnsentLines], one batch at a time. A line leaves that queue once the
+/// catalog has it. Owned by the control loop.
+final class UndoneLines implements TurnTaker {
+    /// While a member cannot read such changes, or the disk fails.
+    private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /// A batch is one proposal, also if its paths are long.
+    private static final int BATCH_BYTES_MAX = 128 << 10;
+
+    private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
+    private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
+
+    private final FolderReplica.Parts parts;
+    private final UnsentLines unsent;
+    private final OpenProposals proposals;
+    private final Background background;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private boolean isSending;
+    private long dueNanos;
+
+    /// @param changes those of the batch that the catalog lacks
+    private record Loaded(UnsentLines.Batch batch, List<Change.Undone> changes) {}
+
+    UndoneLines(FolderReplica.Parts parts, OpenProposals proposals, Background background) {
+        this.parts = parts;
+        this.unsent = parts.undone().unsent();
+        this.proposals = proposals;
+        this.background = background;
+        this.dueNanos = parts.clock().getAsLong();
+    }
+
+    /// The stored form of a line is a command of the log, which every later version reads.
+    static Bytes encode(Change.Undone change) {
+        return CommandCodec.encode(new Command.Propose(proposal(change)));
+    }
+
+    private static Proposal proposal(Change.Undone change) {
+        return new Proposal(NO_OPERATION, List.of(change), List.of());
+    }
+
+    private static Optional<Change.Undone> decode(Bytes line) {
+        return CommandCodec.decode(line).orElse(null) instanceof Command.Propose(Proposal proposal)
+                        && proposal.changes().getFirst() instanceof Change.Undone change
+                ? Optional.of(change)
+                : Optional.empty();
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        if (restNanos(nowNanos) == 0) {
+            isSending = true;
+            background.run(this::load, loaded -> loaded.ifPresentOrElse(this::propose, () -> ended(false)));
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return isSending || unsent.count() == 0 ? NEVER : Math.max(0, dueNanos - nowNanos);
+    }
+
+    /// On a worker.
+    ///
+    /// @return empty if the batch has to wait
+    private Optional<Loaded> load() {
+        try {
+            UnsentLines.Batch batch = unsent.oldest(Proposal.CHANGES_MAX, BATCH_BYTES_MAX);
+            List<Change.Undone> changes = batch.lines().stream()
+                    .flatMap(line -> decode(line).stream())
+                    .distinct()
+                    .toList();
+            return changes.isEmpty() || isReadByAll(changes.getFirst())
+                    ? Optional.of(new Loaded(
+                            batch,
+                            changes.stream()
+                                    .filter(change -> !isRecorded(change))
+                                    .toList()))
+                    : Optional.empty();
+        } catch (IOException failure) {
+            warn(failure);
+            return Optional.empty();
+        }
+    }
+
+    /// Otherwise each attempt would add an empty change to the log.
+    private boolean isReadByAll(Change.Undone change) {
+        return decode(parts.encoder().apply(proposal(change))).isPresent();
+    }
+
+    /// The last run may have ended between the commit of a line and its removal from the queue.
+    private boolean isRecorded(Change.Undone change) {
+        return parts.catalog().walk(view -> view.versions(change.place().path()).records()).stream()
+                .filter(line -> line.what() == HistoryRecord.What.UNDONE
+                        && line.by().node().equals(parts.node()))
+                .flatMap(line -> line.state().stream())
+                .anyMatch(state -> state.content().equals(change.content())
+                        && state.attributes().mtimeNanos()
+                                == change.attributes().mtimeNanos());
+    }
+
+    private void propose(Loaded loaded) {
+        CompletableFuture<Boolean> areDecided = CompletableFuture.completedFuture(true);
+        for (Change.Undone change : loaded.changes()) {
+            CompletableFuture<Optional<Outcome>> decided = new CompletableFuture<>();
+            proposals.request(List.of(), change, new OpenProposals.Requested(Optional.empty(), "", decided));
+            areDecided = areDecided.thenCombine(decided, (before, outcome) -> before && isFinal(outcome));
+        }
+        var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
+    }
+
+    /// An overruled change was sent as an empty one, or its outcome is forgotten. A refused one never fits.
+    private static boolean isFinal(Optional<Outcome> outcome) {
+        return outcome.isPresent() && !(outcome.get() instanceof Outcome.Overruled);
+    }
+
+    /// On a worker.
+    private boolean remove(UnsentLines.Batch batch) {
+        try {
+            unsent.sent(batch);
+            return true;
+        } catch (IOException failure) {
+            warn(failure);
+            return false;
+        }
+    }
+
+    private void ended(boolean isSent) {
+        isSending = false;
+        dueNanos = parts.clock().getAsLong() + (isSent ? 0 : RETRY_NANOS);
+    }
+
+    private void warn(IOException cause) {
+        if (!hasWarned.getAndSet(true)) {
+            log.atWarn()
+                    .addKeyValue("cause", cause.getMessage())
+                    .log("undone versions are missing from the history; their copies are kept");
+        }
+    }
+}
