@@ -132,6 +132,20 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepWatchDegraded", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
+  - name: a reader that undoes changes, and one whose old copies take much room
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_undone_changes{instance="west1"}', values: '2x5 3x9'}
+      - {series: 'lockstep_undone_changes{instance="west2"}', values: '7x15'}
+      - {series: 'lockstep_undone_large{instance="west1"}', values: '0x15'}
+      - {series: 'lockstep_undone_large{instance="west2"}', values: '1x15'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepChangesUndone", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{instance="west1"}', value: 1}]
+      - expr: count by (instance) (ALERTS{alertname="LockstepUndoneLarge", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{instance="west2"}', value: 1}]
   - name: new conflict copies, and old ones
     interval: 1m
     input_series:

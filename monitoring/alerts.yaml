@@ -78,6 +78,19 @@ groups:
         annotations:
           summary: Changes on {{ $labels.instance }} are found late, because inotify has no watches left.
           description: Raise fs.inotify.max_user_watches there.
+      - alert: LockstepChangesUndone
+        expr: lockstep_undone_changes - min_over_time(lockstep_undone_changes[15m]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $value }} changes on {{ $labels.instance }} were undone."
+          description: A program writes on a reader. `lockstep status` there names a file.
+      - alert: LockstepUndoneLarge
+        expr: lockstep_undone_large == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The copies of undone files on {{ $labels.instance }} take more than 1 GiB, or are more than 100,000.
+          description: Delete those that nobody needs, or set undone-age (docs/readers.md).
       - alert: LockstepNewConflicts
         expr: lockstep_conflict_copies - min_over_time(lockstep_conflict_copies[15m]) > 0
         labels: {severity: info}

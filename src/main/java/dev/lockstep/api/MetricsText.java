@@ -3,6 +3,7 @@ package dev.lockstep.api;
 import dev.lockstep.cluster.Members;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.node.StageTime;
+import dev.lockstep.node.UndoneStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -35,6 +36,7 @@ final class MetricsText {
                 "lockstep_readers",
                 "Members that have the folder and never vote",
                 members.readers().size()));
+        all.addAll(undone(status.undone()));
         all.add(lag(status));
         all.add(stages(times));
         MetricSnapshots snapshots = new MetricSnapshots(all);
@@ -85,6 +87,15 @@ final class MetricsText {
                 gauge("lockstep_watched_directories", "Directories with a watch", status.watchedDirectories()),
                 gauge("lockstep_disk_bytes", "Size of the folder's file system", status.diskBytes()),
                 gauge("lockstep_free_bytes", "Bytes free on the folder's file system", status.freeBytes()));
+    }
+
+    private static List<MetricSnapshot> undone(UndoneStatus undone) {
+        return List.of(
+                gauge("lockstep_undone_changes", "Local changes undone since the start", undone.changes()),
+                gauge("lockstep_undone_files", "Copies of undone files", undone.files()),
+                gauge("lockstep_undone_bytes", "Size of the copies of undone files", undone.bytes()),
+                gauge("lockstep_undone_unsent", "Undone versions not in the history yet", undone.unsent()),
+                flag("lockstep_undone_large", "1 while the copies of undone files take much room", undone.isLarge()));
     }
 
     private static MetricSnapshot lag(NodeStatus status) {

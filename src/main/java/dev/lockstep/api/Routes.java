@@ -48,6 +48,7 @@ final class Routes {
     private static final String SYNCED = "done index absent unsettled{} unplaced{node}";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
+            undone{changes files bytes unsent isLarge}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from}

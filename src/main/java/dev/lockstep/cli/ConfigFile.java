@@ -35,6 +35,7 @@ record ConfigFile(Path path, Map<String, String> values) {
     static final String HTTP = "http";
     static final String LOG_FORMAT = "log-format";
     static final String CHECK_EVERY = "check-every";
+    static final String UNDONE_AGE = "undone-age";
     static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
     private static final List<String> KEYS = List.of(
             ID,
@@ -46,6 +47,7 @@ record ConfigFile(Path path, Map<String, String> values) {
             "history-bytes",
             "history-count",
             CHECK_EVERY,
+            UNDONE_AGE,
             LOG_FORMAT,
             "https",
             "https-certificate",

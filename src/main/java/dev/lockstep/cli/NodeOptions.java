@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 /// configuration file.
 final class NodeOptions {
     private static final String CHECK_EVERY = "30d";
+    private static final String UNDONE_AGE = "0d";
     private static final Address USUAL_HTTP = new Address("127.0.0.1", 9001);
 
     @Option(
@@ -61,6 +62,12 @@ final class NodeOptions {
             description = "How often this node reads all its contents again to find those that its disk has damaged: a"
                     + " number with h, d or w (default: " + CHECK_EVERY + "; 0d: it does not check itself).")
     private @Nullable String checkEvery;
+
+    @Option(
+            names = "--undone-age",
+            description = "How long the copies of files that this node has undone are kept: a number with m, h, d or w"
+                    + " (default: " + UNDONE_AGE + ", until you delete them).")
+    private @Nullable String undoneAge;
 
     @Mixin
     private HistoryOptions history = new HistoryOptions();
@@ -105,15 +112,14 @@ final class NodeOptions {
         if (isLocal) {
             Peers all = Peers.parse(peers);
             Address api = http == null ? new Address("127.0.0.1", 0) : http();
-            return new NodeConfig(home.node(), home.folder(), home.state(), all, api, retention())
-                    .checking(checkEvery());
+            return withTimes(new NodeConfig(home.node(), home.folder(), home.state(), all, api, retention()));
         }
         if (!settings.has(ConfigFile.LISTEN)) {
             throw new InvalidConfiguration("no address is named at which the other servers reach this one: write listen"
                     + " = \"" + OwnAddress.EXAMPLE + "\" into " + file() + ", or --listen " + OwnAddress.EXAMPLE);
         }
-        return new NodeConfig(home, settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE), http(), retention())
-                .checking(checkEvery());
+        return withTimes(
+                new NodeConfig(home, settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE), http(), retention()));
     }
 
     /// Adds the environment and the configuration file, which may be missing if the other settings are sufficient.
@@ -138,14 +144,20 @@ final class NodeOptions {
         given.put(ConfigFile.HTTP, http);
         given.put(ConfigFile.LOG_FORMAT, logFormat);
         given.put(ConfigFile.CHECK_EVERY, checkEvery);
+        given.put(ConfigFile.UNDONE_AGE, undoneAge);
         given.putAll(history.given());
         given.putAll(https.given());
         settings.addOptions(given);
         LogFormat.choose(settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse));
     }
 
-    private Duration checkEvery() throws InvalidConfiguration {
-        return settings.get(ConfigFile.CHECK_EVERY, CHECK_EVERY, text -> Duration.ofSeconds(Amount.seconds(text, 0)));
+    private NodeConfig withTimes(NodeConfig node) throws InvalidConfiguration {
+        return node.checking(duration(ConfigFile.CHECK_EVERY, CHECK_EVERY))
+                .keepingUndone(duration(ConfigFile.UNDONE_AGE, UNDONE_AGE));
+    }
+
+    private Duration duration(String key, String usual) throws InvalidConfiguration {
+        return settings.get(key, usual, text -> Duration.ofSeconds(Amount.seconds(text, 0)));
     }
 
     private Retention retention() throws InvalidConfiguration {
@@ -196,7 +208,7 @@ final class NodeOptions {
         Address api = isFurther && !settings.has(ConfigFile.HTTP)
                 ? Folders.free(USUAL_HTTP, ConfigFile.HTTP, file(), first)
                 : http();
-        NodeConfig config = new NodeConfig(home, listen, api, retention()).checking(checkEvery());
+        NodeConfig config = withTimes(new NodeConfig(home, listen, api, retention()));
         config.check(Machine.real());
         return config;
     }
@@ -262,7 +274,7 @@ final class NodeOptions {
         values.put(ConfigFile.LISTEN, used.address().toString());
         values.put(ConfigFile.HTTP, used.http().toString());
         values.putAll(settings.texts(HistoryOptions.KEYS));
-        values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY)));
+        values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE)));
         values.putAll(HttpsOptions.toKeep(settings));
         String format = settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse);
         if (!format.equals(LogFormat.TEXT)) {

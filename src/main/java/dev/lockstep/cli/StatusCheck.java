@@ -49,6 +49,7 @@ final class StatusCheck {
         if (status.path("conflicts").asLong() > 0) {
             findings.warning(status.path("conflicts") + " conflict copies wait for a decision", "lockstep conflicts");
         }
+        new UndoneText(status.path("undone")).check(findings);
         openFiles(status.path("pid").asLong(), findings);
     }
 

@@ -159,6 +159,7 @@ final class StatusText {
         if (!owners.isEmpty()) {
             line(text, node, "owner", owners + " (docs/owner.md)");
         }
+        new UndoneText(status.path("undone")).lines().forEach(one -> line(text, node, "undone", one));
         appendCheck(text, node, status.path("selfCheck"));
     }
 

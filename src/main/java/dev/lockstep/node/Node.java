@@ -265,6 +265,7 @@ public final class Node implements AutoCloseable {
                 replica,
                 audit,
                 () -> !transfer.receiving().isEmpty());
+        UndoneKeeper undone = UndoneKeeper.of(config, storage.undone(), runningTime, search);
         CatchUp catchUp = new CatchUp(consensus, replica::handledIndex, replica::caughtUp);
         this.checks = new Checks(barrier, folders, deepVerify, comparison, trace);
         this.sources = new StatusSources(
@@ -278,6 +279,7 @@ public final class Node implements AutoCloseable {
                 watcher,
                 transfer,
                 ignoreCheck,
+                undone,
                 historyKeeper,
                 ownChecks,
                 isWitness ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder()));
@@ -298,6 +300,7 @@ public final class Node implements AutoCloseable {
             every("equal-copies", CopyRemoval.REVIEW_EVERY, copyRemoval::review);
             contents.makesRoom(historyKeeper.roomMaker());
             paced("history", historyKeeper::round);
+            paced("undone", undone::round);
             open.add(ownChecks).start(failed);
         }
         every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> comparison.compare(withWitness, failed));

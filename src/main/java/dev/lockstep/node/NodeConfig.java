@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 /// @param http   address of the API; port 0 picks a free one
 /// @param retention limits of this node's history
 /// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
+/// @param undoneAge how long the copies of undone files are kept; zero for ever
 public record NodeConfig(
         NodeId node,
         Path folder,
@@ -40,7 +41,8 @@ public record NodeConfig(
         Peers peers,
         Address http,
         Retention retention,
-        Duration checkEvery) {
+        Duration checkEvery,
+        Duration undoneAge) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
     /// Maximum number of founding members.
     public static final int PEERS_MAX = 31;
@@ -52,7 +54,16 @@ public record NodeConfig(
 
     /// A member of a cluster on one machine.
     public NodeConfig(NodeId node, Path folder, Path state, Peers peers, Address http, Retention retention) {
-        this(node, folder, state, peers.addresses().getOrDefault(node, NOWHERE), peers, http, retention, CHECK_EVERY);
+        this(
+                node,
+                folder,
+                state,
+                peers.addresses().getOrDefault(node, NOWHERE),
+                peers,
+                http,
+                retention,
+                CHECK_EVERY,
+                Duration.ZERO);
     }
 
     /// The same with the default limits for history.
@@ -62,11 +73,15 @@ public record NodeConfig(
 
     /// A member of a cluster with keys.
     public NodeConfig(NodeHome home, Address address, Address http, Retention retention) {
-        this(home.node(), home.folder(), home.state(), address, NO_PEERS, http, retention, CHECK_EVERY);
+        this(home.node(), home.folder(), home.state(), address, NO_PEERS, http, retention, CHECK_EVERY, Duration.ZERO);
     }
 
     public NodeConfig checking(Duration every) {
-        return new NodeConfig(node, folder, state, address, peers, http, retention, every);
+        return new NodeConfig(node, folder, state, address, peers, http, retention, every, undoneAge);
+    }
+
+    public NodeConfig keepingUndone(Duration age) {
+        return new NodeConfig(node, folder, state, address, peers, http, retention, checkEvery, age);
     }
 
     public NodeConfig {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param diskBytes       size of the folder's file system; -1 if unknown
 /// @param freeBytes       free space on the folder's file system; -1 if unknown
 /// @param historyBytes    size of the history on this node
+/// @param undone          changes in this folder that the node has undone
 /// @param receiving       large contents that this node is receiving
 /// @param inSync          whether folder, folder index and catalog agree at `placedIndex` and no change is being
 ///     processed
@@ -71,6 +72,7 @@ public record NodeStatus(
         long diskBytes,
         long freeBytes,
         long historyBytes,
+        UndoneStatus undone,
         long pid,
         List<Incoming> receiving,
         List<PeerStatus> peers,

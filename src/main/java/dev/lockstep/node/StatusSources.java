@@ -41,6 +41,7 @@ record StatusSources(
         FolderWatch watcher,
         Transfer transfer,
         IgnoreCheck ignoreCheck,
+        UndoneKeeper undone,
         HistoryKeeper historyKeeper,
         OwnChecks ownChecks,
         Optional<String> noLeases) {
@@ -95,6 +96,7 @@ record StatusSources(
                 diskBytes(FileStore::getTotalSpace),
                 diskBytes(FileStore::getUsableSpace),
                 historyKeeper.bytes(),
+                undone.status(),
                 ProcessHandle.current().pid(),
                 transfer.receiving().stream().map(NodeStatus.Incoming::of).toList(),
                 peers(log),

@@ -91,6 +91,21 @@ final class StatusTextTest {
     }
 
     @Test
+    void readerReportsTheChangesThatItHasUndone() {
+        assertThat(checked("""
+                , "undone": {"changes": 0, "lastWritten": null, "files": 0, "bytes": 0, "unsent": 0, "isLarge": false}
+                """)).isEmpty();
+        assertThat(checked("""
+                , "undone": {"changes": 3, "lastWritten": "a", "files": 1, "bytes": 9, "unsent": 2, "isLarge": true}
+                """))
+                .contains(
+                        "web1 undone: 3 changes since the start, such as a\n",
+                        "1 copy",
+                        "2 versions are not",
+                        "WARNING");
+    }
+
+    @Test
     void nodesReportTheDamageThatTheyFound() {
         assertThat(checked("")).as("an older build").isEmpty();
         assertThat(checked("""
