@@ -9,6 +9,7 @@ The leader is in a network namespace of its own, so that its bytes can be counte
 import concurrent.futures
 import contextlib
 import glob
+import json
 import os
 import shutil
 import signal
@@ -122,6 +123,7 @@ class Site:
         self.require_same([second])
         assert self.first.read("site/0/0.html") == b"new 0" and not self.first.read(f"site/{(PAGES - 1) % 10}/{PAGES - 1}.html")
         assert len(second.undone()) == PAGES and not self.first.done("conflicts")
+        assert self.first.done("cat", self.undone_version("site/0/0.html")) == "old 0"
         second.write("site/after", b"an ordinary edit")
         until("the edit arrives", lambda: self.first.read("site/after"))
 
@@ -163,10 +165,43 @@ class Site:
         self.require_same([reader])
         assert sorted(open(path).read() for path in reader.undone()) == ["defaced", "uploaded"]
         assert "only receives" in reader.ask("restore", "site/0/0.html")[1]
+        upload = self.undone_version("site/new/shell.php")
+        assert reader.done("cat", upload) == self.first.done("cat", upload) == "uploaded"
+        assert "undone" in self.first.done("journal") and "reader1 undone: 2 copies" in reader.done("status")
+        self.first.done("restore", upload)
+        until("the upload is back", lambda: reader.read("site/new/shell.php") == b"uploaded")
+
+    def undone_version(self, name):
+        def lines():
+            status, said = self.first.ask("log", "--json", name)
+            return [line for line in json.loads(said)["revisions"] if line["what"] == "undone"] if status == 0 else []
+        until(f"{name} has a line", lines)
+        line = lines()[0]
+        assert line["heldBy"] == [line["node"]], line
+        return f"{name}@{line['revision']}"
+
+    def added_line_outlives_a_kill_and_is_restored(self):
+        reader, base = self.readers[0], b"an old line\n" * 100_000
+        self.first.write("app.log", base)
+        until("the log arrives", lambda: reader.read("app.log") == base)
+        with open(reader.folder + "/app.log", "ab") as log:
+            log.write(b"a new line\n")
+        until("the line is undone", lambda: reader.read("app.log") == base)
+        reader.end()
+        self.first.write("app.log", b"rotated")
+        reader.start("node")
+        until("the reader has the next log", lambda: reader.read("app.log") == b"rotated")
+        assert [open(path).read() for path in reader.undone() if "app.log" in path] == ["a new line\n"]
+        assert len(base) + 11 not in map(os.path.getsize, glob.glob(f"{self.home}/.lockstep/{reader.name}/history/01*"))
+        version = self.undone_version("app.log")
+        assert self.first.done("cat", version) == base.decode() + "a new line\n"
+        self.first.done("restore", version)
+        until("the line is back", lambda: reader.read("app.log") == base + b"a new line\n")
 
     def reader_is_off_while_members_change(self):
         reader = self.readers[0]
         reader.end()
+        assert "undone" in self.first.done("log", "app.log")
         fourth = self.joined(self.older_copy("server4", b"merged"))
         fourth.done("sync", "--all", "--timeout", "5m")
         assert f"{PAGES} conflicts are settled" in self.first.done("conflicts", "settle", "--keep", "file", "--node", "server4")
@@ -191,7 +226,8 @@ def main():
     print(f"kept if anything fails: {home}", flush=True)
     with contextlib.closing(Site(home)) as site:
         for step in (site.older_copies_join, site.readers_join_during_a_burst, site.large_file_is_passed_on,
-                     site.changes_on_a_reader_are_undone, site.reader_is_off_while_members_change):
+                     site.changes_on_a_reader_are_undone, site.added_line_outlives_a_kill_and_is_restored,
+                     site.reader_is_off_while_members_change):
             began = time.time()
             step()
             print(f"{step.__name__.replace('_', ' '):45} holds, {time.time() - began:.0f} s", flush=True)
