@@ -74,6 +74,16 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
+    @Test
+    void versionsThatAReaderUndoesAreFoundByName() throws IOException, InterruptedException {
+        assertThat(Soak.run(
+                        1,
+                        FIXED,
+                        seed -> ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true))
+                                .withReader()))
+                .isEmpty();
+    }
+
     /// Where no event is lost, all is right before any folder is compared again.
     @Test
     void eventsSuffice() throws IOException, InterruptedException {

@@ -17,9 +17,11 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,7 @@ final class Oracle {
 
     private final Simulation simulation;
     private final Set<Digest> committed = new HashSet<>();
+    private final Map<Digest, Kind> undone = new TreeMap<>();
     private final Set<Digest> inFolders = new HashSet<>();
     /// Where something that is ignored has the place of something else.
     private final Set<SimulatedMachine> waiting = new HashSet<>();
@@ -48,6 +51,7 @@ final class Oracle {
         simulation.machines().forEach(this::requireSettled);
         simulation.machines().forEach(this::requireSameTree);
         simulation.machines().forEach(this::requireNothingLeft);
+        simulation.machines().forEach(this::fetchBases);
         requireNothingLost();
         requireNothingTorn();
         for (SimulatedMachine machine : simulation.machines()) {
@@ -63,9 +67,37 @@ final class Oracle {
                 propose.proposal().changes().forEach(change -> {
                     if (change.first() instanceof Change.Put put) {
                         digest(put.content());
+                        requireNoReader(propose.proposal(), put);
+                    } else if (change instanceof Change.Undone undone) {
+                        noteUndone(undone.content());
                     }
                 });
             }
+        }
+    }
+
+    private void fetchBases(SimulatedMachine machine) {
+        SimulatedProcess process = machine.process();
+        try {
+            if (process != null && machine.isReader()) {
+                process.fetchBases();
+            }
+        } catch (IOException failure) {
+            simulation.defect(machine, failure);
+        }
+    }
+
+    private void requireNoReader(Proposal proposal, Change change) {
+        if (simulation.machineOf(proposal.operation().node()).isReader()) {
+            simulation.violation("the reader has proposed " + change);
+        }
+    }
+
+    private void noteUndone(Content content) {
+        switch (content) {
+            case Content.File file -> undone.put(file.digest(), Kind.FILE);
+            case Content.Symlink link -> undone.put(Digest.of(link.target()), Kind.SYMLINK);
+            case Content.Directory() -> {}
         }
     }
 
@@ -244,6 +276,11 @@ final class Oracle {
         Findable findable = new Findable(simulation, simulation.namedPaths());
         Predicate<Ledger.Owed> isKept =
                 owed -> inFolders.contains(owed.digest()) || findable.has(owed.digest(), owed.kind());
+        undone.forEach((digest, kind) -> {
+            if (!findable.has(digest, kind)) {
+                simulation.violation("undone, but not found by its name: " + digest);
+            }
+        });
         for (Ledger.Owed owed : simulation.ledger().owed()) {
             boolean isGone =
                     committed.contains(owed.digest()) && simulation.ledger().isDestroyedEverywhere(owed.digest());
@@ -253,7 +290,9 @@ final class Oracle {
         }
         for (Ledger.Owed settled : simulation.ledger().settled()) {
             // What was ignored is nobody's but its machine's.
-            if (!simulation.hasRules() && !committed.contains(settled.digest())) {
+            if (!simulation.hasRules()
+                    && !committed.contains(settled.digest())
+                    && !undone.containsKey(settled.digest())) {
                 simulation.violation("settled, but never committed: " + settled);
             }
         }
@@ -267,6 +306,7 @@ final class Oracle {
     private void requireNothingTorn() {
         for (Ledger.Placed placed : simulation.ledger().placed()) {
             if (!committed.contains(placed.digest())
+                    && !(placed.machine().isReader() && undone.containsKey(placed.digest()))
                     && !simulation.ledger().isWrittenAt(placed.machine(), placed.digest())) {
                 simulation.violation("torn: node %d shows %s at %s at %.3f ms"
                         .formatted(placed.machine().number(), placed.text(), placed.path(), placed.atNanos() / 1e6));

@@ -47,6 +47,11 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                         .toList());
     }
 
+    /// The same with a reader as the last machine.
+    Script withReader() {
+        return new Script(setting.withReader(), lines);
+    }
+
     /// The same on nodes that get no leases.
     Script withoutLeases() {
         return new Script(setting.withoutLeases(), lines);

@@ -12,6 +12,7 @@ package dev.lockstep.simulation;
 /// @param hasRescans         whether folders are compared now and then; if not, events must do
 /// @param hasWitness         whether the third machine has no folder
 /// @param hasLeases          whether nodes can find out that a file is open for writing
+/// @param hasReader          whether the changes on the last machine are undone; unlike a real reader it votes
 record Setting(
         long seed,
         int machines,
@@ -22,7 +23,8 @@ record Setting(
         boolean hasLateWriters,
         boolean hasRescans,
         boolean hasWitness,
-        boolean hasLeases) {
+        boolean hasLeases,
+        boolean hasReader) {
     Setting(
             long seed,
             int machines,
@@ -41,7 +43,34 @@ record Setting(
                 hasLateWriters,
                 true,
                 false,
-                true);
+                true,
+                false);
+    }
+
+    /// Without a reader.
+    Setting(
+            long seed,
+            int machines,
+            long tickNanos,
+            boolean reusesInodeNumbers,
+            long snapshotEvery,
+            long lagNanosMax,
+            boolean hasLateWriters,
+            boolean hasRescans,
+            boolean hasWitness,
+            boolean hasLeases) {
+        this(
+                seed,
+                machines,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                hasLateWriters,
+                hasRescans,
+                hasWitness,
+                hasLeases,
+                false);
     }
 
     Setting withWitness() {
@@ -55,7 +84,23 @@ record Setting(
                 hasLateWriters,
                 hasRescans,
                 true,
-                hasLeases);
+                hasLeases,
+                false);
+    }
+
+    Setting withReader() {
+        return new Setting(
+                seed,
+                machines,
+                tickNanos,
+                reusesInodeNumbers,
+                snapshotEvery,
+                lagNanosMax,
+                hasLateWriters,
+                hasRescans,
+                false,
+                hasLeases,
+                true);
     }
 
     Setting withoutRescans() {
@@ -69,7 +114,8 @@ record Setting(
                 false,
                 false,
                 hasWitness,
-                hasLeases);
+                hasLeases,
+                hasReader);
     }
 
     Setting withoutLeases() {
@@ -83,6 +129,7 @@ record Setting(
                 hasLateWriters,
                 hasRescans,
                 hasWitness,
-                false);
+                false,
+                hasReader);
     }
 }

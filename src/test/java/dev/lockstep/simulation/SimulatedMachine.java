@@ -83,6 +83,10 @@ final class SimulatedMachine implements InstantSource {
         return setting.hasWitness() && number == 3;
     }
 
+    boolean isReader() {
+        return setting.hasReader() && number == setting.machines();
+    }
+
     boolean hasLeases() {
         return setting.hasLeases();
     }

@@ -15,6 +15,9 @@ import dev.lockstep.history.EqualCopies;
 import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.ReadPoint;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Precedence;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.CatalogDriver;
 import dev.lockstep.replica.FolderReplica;
@@ -55,6 +58,7 @@ final class SimulatedProcess {
     private @Nullable EqualCopies copies;
     private @Nullable ContentStore contents;
     private @Nullable SimulatedWatch watch;
+    private @Nullable UndoneFiles undone;
 
     SimulatedProcess(SimulatedMachine machine, Simulation simulation) {
         this.machine = machine;
@@ -89,6 +93,7 @@ final class SimulatedProcess {
         }
         CatalogDriver driver = new CatalogDriver(opened, before.syncedIndex(), this::applied, this::ended);
         Consensus consensus = simulation.log().start(machine.member(), driver);
+        undone = new UndoneFiles(folder, state, store, InstantSource.fixed(Instant.EPOCH));
         long clockAtNanos = simulation.time().nowNanos();
         FolderReplica started = new FolderReplica(new FolderReplica.Parts(
                 machine.member().node(),
@@ -98,7 +103,7 @@ final class SimulatedProcess {
                 folder,
                 state,
                 ContentStore.STAGED,
-                new UndoneFiles(folder, state, store, InstantSource.fixed(Instant.EPOCH)),
+                undone,
                 new Durability(
                         List.of(folder, state),
                         () -> simulation.time().nowNanos(),
@@ -125,11 +130,12 @@ final class SimulatedProcess {
             }
         });
         disk.watchBy(watch);
+        started.prefer(machine.isReader() ? Precedence.THEIRS : Precedence.LOG);
         started.start(before, machine::syncPoint);
         driver.feeds(started);
         EqualCopies comparing = new EqualCopies(
                 opened,
-                () -> consensus.status().role() == RaftRole.LEADER && !machine.isWitness(),
+                () -> consensus.status().role() == RaftRole.LEADER && !machine.isWitness() && !machine.isReader(),
                 change -> started.propose(List.of(), change, Optional.empty(), ""),
                 task -> later(COMPARING_STARTS_AFTER, task),
                 machine);
@@ -234,6 +240,16 @@ final class SimulatedProcess {
 
     ContentStore contents() {
         return Objects.requireNonNull(contents);
+    }
+
+    /// Fetches the bases that copies of undone files lack, as a node does in the background.
+    void fetchBases() throws IOException {
+        for (Content.File base : Objects.requireNonNull(undone).use().review(_ -> true)) {
+            Bytes bytes = new SimulatedTransfer(this, simulation, contents()).readAtPeers(base);
+            if (bytes != null) {
+                contents().keepHistory(base.digest(), bytes);
+            }
+        }
     }
 
     SimulatedWatch watch() {

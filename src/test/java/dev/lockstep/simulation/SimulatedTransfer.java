@@ -137,7 +137,8 @@ final class SimulatedTransfer implements PeerContents {
                 bytes);
     }
 
-    private @Nullable Bytes readAtPeers(Content.File content) {
+    @Nullable
+    Bytes readAtPeers(Content.File content) {
         Bytes bytes = null;
         for (SimulatedMachine peer : simulation.reachableFrom(process.machine())) {
             SimulatedProcess source = peer.process();

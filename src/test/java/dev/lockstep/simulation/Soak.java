@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// before programs gathered; with `-Dlockstep.oneWriter=true` the programs of one machine write alone; with
 /// `-Dlockstep.rescans=false` events alone tell of what changed; with `-Dlockstep.locks=true` most files are lock
 /// files. Each twentieth seed also has whole trees of files; with `-Dlockstep.trees=true` each has, with
-/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness. With
-/// `-Dlockstep.all=true`
+/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
+/// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
 /// each seed draws its own options from all there are.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
@@ -83,6 +83,7 @@ final class Soak {
             return ScriptWriter.ofOneWriter(seed);
         }
         Script script = hasTrees(seed) ? ScriptWriter.withTrees(seed, OPTIONS) : ScriptWriter.write(seed, OPTIONS);
+        script = Boolean.getBoolean("lockstep.reader") ? script.withReader() : script;
         return Boolean.getBoolean("lockstep.witness") ? script.withWitness() : script;
     }
 
@@ -100,7 +101,9 @@ final class Soak {
         script = random.nextBoolean() ? EverydayPrograms.addedTo(script) : script;
         script = random.nextInt(8) == 0 ? script.withFailingDisks() : script;
         script = random.nextInt(8) == 0 ? script.withWitness() : script;
-        return random.nextInt(12) == 0 ? script.withoutLeases() : script;
+        script = random.nextInt(12) == 0 ? script.withoutLeases() : script;
+        boolean hasReader = random.nextInt(8) == 0 || Boolean.getBoolean("lockstep.reader");
+        return hasReader && !script.setting().hasWitness() ? script.withReader() : script;
     }
 
     private static boolean hasTrees(long seed) {
