@@ -19,7 +19,7 @@ final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
     /// The one of [KnownFailuresTest] that comes in every few thousand seeds.
-    private static final Pattern KNOWN = Pattern.compile("proposes damage as an edit: \\S*recovered-.* \\(1\\)$");
+    private static final Pattern KNOWN = Pattern.compile("proposes damage as an edit: \\S*recovered.* \\(1\\)$");
 
     @Test
     void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
