@@ -16,8 +16,7 @@ import java.util.Optional;
 /// @param by the proposer and the time
 /// @param state the state after the commit, with the last attributes before the next one; empty for a deletion
 /// @param path the old path of a moved entry, the last path of a deleted one, the path of a loser; otherwise empty.
-/// Also empty if
-///     it is longer than [HistoryLimits#PATH_BYTES_MAX]
+///     Also empty if it is longer than [HistoryLimits#PATH_BYTES_MAX]
 /// @param superseded the next commit; empty for the current revision of an existing entry
 public record HistoryRecord(
         EntryId entry,

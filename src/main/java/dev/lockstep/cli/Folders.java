@@ -14,8 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The folders of one machine. The first has the usual configuration file, such as `lockstep.toml`; each further one
-/// has a
-/// file in the directory `lockstep.d` beside it.
+/// has a file in the directory `lockstep.d` beside it.
 final class Folders {
     private static final String FURTHER = ".d";
     private static final String ENDING = ".toml";

@@ -130,6 +130,14 @@ public final class KeptFiles {
         }
     }
 
+    /// After [#linkUnverified]: the file holds the content and has lost its other name, so nobody need read it again.
+    public void wasVerified(Digest digest, Stamp displaced) throws IOException {
+        Stamp linked = state.stat(historyPath(digest));
+        if (linked != null && linked.isSameInode(displaced)) {
+            remember(digest, linked);
+        }
+    }
+
     /// Undoes [#linkUnverified] for a file that holds another content.
     public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// is begun when a path is kept a second time. Only an administrator removes them, by hand or by a setting.
 ///
 /// Of a large file that begins with its base revision, only the added bytes are copied, to `PATH.added-after-N`, where
-/// N
-/// is the size of the base. A large file that grows on before it is undone continues its copy. Thread-safe.
+/// N is the size of the base. A large file that grows on before it is undone continues its copy. Thread-safe.
 public final class UndoneFiles {
     public static final RelativePath DIRECTORY = RelativePath.of("undone");
 

@@ -17,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// in the state directory. Only the lines that are being sent are in memory.
 ///
 /// The file only grows, and is deleted when all lines are sent. Each record has its length, a checksum, the offset of
-/// the
-/// first unsent line at that time, and a line; a record without a line only advances that offset. Thread-safe; its lock
-/// is
-/// held over I/O, so the control loop calls only [#count].
+/// the first unsent line at that time, and a line; a record without a line only advances that offset. Thread-safe;
+/// its lock is held over I/O, so the control loop calls only [#count].
 public final class UnsentLines {
     private static final RelativePath FILE = UndoneIndex.DIRECTORY.child(Name.of("unsent"));
     private static final int HEAD_BYTES = 2 * Integer.BYTES + Long.BYTES;

@@ -128,8 +128,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                         && !ContentStore.digestOf(file, reached.sizeBytes()).equals(reached.digest()))) {
             return null;
         }
-        // A large file is not read again for the events of this write.
-        return after.seen(now, !isSmall(reached));
+        // A program may have overwritten bytes in between: the events of this write have the file read again.
+        return after.seen(now, false);
     }
 
     /// A program that opens the file from now on reads the appended bytes.

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Files that were taken out of the folder, and may have a program's bytes or get some. A large one may have been
-/// edited
-/// in the moment of its exchange, which only reading it shows. Without a lease, a program may still have it open.
+/// edited in the moment of its exchange, which only reading it shows. Without a lease, a program may still have it
+/// open.
 ///
 /// Such a file is in the history at once, but keeps its staged name until it is proved or a minute has passed. If it
 /// differs, it returns to the folder and becomes a conflict copy. After a kill the next start finds it by that name.
@@ -179,6 +179,7 @@ public final class DoubtfulFiles {
                 watched.addLast(one);
             } else {
                 displaced.file().root().unlink(displaced.file().path());
+                takenOut.contents().files().wasVerified(displaced.content().digest(), one.stamp());
             }
         } catch (IOException failed) {
             warn(displaced, failed);

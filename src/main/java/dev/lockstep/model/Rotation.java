@@ -8,6 +8,8 @@ public final class Rotation {
     /// A count, or a part of a date or time.
     private static final Pattern NUMBER = Pattern.compile("[._-][0-9][0-9T:]*");
 
+    private static final Pattern LOG = Pattern.compile("(^|[._-])log($|[._-])");
+
     private Rotation() {}
 
     /// True for `app.log.1`, `app.log-20260101` or `app-2026-01-01.log` after `app.log`, for `app.log.2` after
@@ -15,7 +17,7 @@ public final class Rotation {
     public static boolean is(Name from, Name to) {
         String before = from.toString();
         String after = to.toString();
-        if (before.contains("log") && after.startsWith(before)) {
+        if (LOG.matcher(before).find() && after.startsWith(before)) {
             return after.length() > before.length() && !after.endsWith("~");
         }
         long numbers = NUMBER.matcher(after).results().count();

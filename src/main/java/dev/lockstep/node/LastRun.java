@@ -113,8 +113,7 @@ public final class LastRun {
     }
 
     /// Whether a mere kill would let the log win again, also over deletions of users: the recovery from a loss ends
-    /// with
-    /// a sync point.
+    /// with a sync point.
     boolean isRecovering(long handledIndex) {
         RunRecord now = record;
         return now.isRecovering() && handledIndex > now.syncedIndex();

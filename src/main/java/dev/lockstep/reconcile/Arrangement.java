@@ -19,9 +19,8 @@ import java.util.Set;
 /// that are to move into each other the innermost can move, and in any other cycle one file is set aside.
 ///
 /// Names are exchanged, so that none is ever missing. The files of a [dev.lockstep.model.Rotation] are renamed from the
-/// free
-/// end of their chain instead, as on their own node: a follower would read each file that passes through the log's
-/// name.
+/// free end of their chain instead, as on their own node: a follower would read each file that passes through the
+/// log's name.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
@@ -186,8 +185,7 @@ final class Arrangement {
     }
 
     /// Whether a directory above is about to be exchanged with another one. It keeps its files until then, except for
-    /// one
-    /// whose name another entry needs: the exchange waits for that entry.
+    /// one whose name another entry needs: the exchange waits for that entry.
     private boolean isInClaimed(Item item) {
         return trees.entryAt(item.spot()) == null
                 && claimedDirectories.computeIfAbsent(

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Copies the contents of large files to a majority. Only then are their changes proposed. Owned by the control loop.
 final class ContentCopies {
     /// Of contents that are being copied. More of them would take the processor from small changes, and wait so long
-    /// for
-    /// answers that peers count as silent.
+    /// for answers that peers count as silent.
     static final int UNDER_WAY_MAX = 256;
 
     private final PeerContents peers;

@@ -170,6 +170,7 @@ final class Steps implements TurnTaker {
                     return false;
                 }
                 if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
+                    noteAppend(item.inode());
                     compareOtherNames(item.inode());
                 } else if (step instanceof Step.Remove(Item item)) {
                     compareOtherNames(item.inode());
@@ -253,6 +254,15 @@ final class Steps implements TurnTaker {
             IndexRecord record = index.main(id);
             return record == null ? null : index.path(record);
         };
+    }
+
+    /// A file that still has its record after a new revision was continued in place.
+    private void noteAppend(Inode file) {
+        IndexRecord record = index.record(file);
+        RelativePath path = record == null ? null : index.path(record);
+        if (record != null && path != null) {
+            scans.appended(path, record);
+        }
     }
 
     /// Scans the other hard links of a file: the last one has another [Inode].

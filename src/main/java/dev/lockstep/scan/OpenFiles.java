@@ -12,8 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /// Finds out whether a program has a file open for writing. Events name the candidates, and only for these is the
-/// kernel
-/// asked: a lease makes programs fail that open the file without blocking. Owned by the control loop.
+/// kernel asked: a lease makes programs fail that open the file without blocking. Owned by the control loop.
 final class OpenFiles {
     /// The oldest are dropped: such a file counts as closed.
     private static final int PATHS_MAX = 4096;
@@ -34,7 +33,10 @@ final class OpenFiles {
         if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)) {
             switch (cause) {
                 case MODIFIED, CREATED -> add(written, path);
-                case CLOSED, DELETED, MOVED_OUT, MOVED_IN -> written.remove(path);
+                case CLOSED, DELETED, MOVED_OUT, MOVED_IN -> {
+                    written.remove(path);
+                    rotated.remove(path);
+                }
                 case ATTRIBUTES -> {}
             }
         } else if (hint instanceof Hint.Moved(RelativePath from, RelativePath to)) {

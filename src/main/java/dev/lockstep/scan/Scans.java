@@ -1,5 +1,6 @@
 package dev.lockstep.scan;
 
+import dev.lockstep.index.IndexRecord;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Content;
@@ -173,6 +174,13 @@ public final class Scans {
     /// Compares a file once more after its proposal was decided: writes through a memory mapping have no event.
     public void later(RelativePath path) {
         dirty.later(path, ++lastSequence, clock.getAsLong(), DirtyPaths.SETTLE_NANOS, Use.NONE);
+    }
+
+    /// This node has appended to a file. Its events have a large one read again, but not at once.
+    public void appended(RelativePath path, IndexRecord file) {
+        if (file.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX) {
+            growing.wasAppended(path, file.inode(), file.stamp().sizeBytes(), clock.getAsLong());
+        }
     }
 
     /// Compares a path and everything below it.

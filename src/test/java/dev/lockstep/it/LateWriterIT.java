@@ -1,5 +1,6 @@
 package dev.lockstep.it;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -146,6 +147,34 @@ final class LateWriterIT {
         }
         cluster.awaitSame(SOON);
         area.assertContent("f.log", "replaced\n");
+    }
+
+    /// As in a container by default: no lease on the files of others, and no view of their programs.
+    @Test
+    void whatIsWrittenAfterTheReplacementIsKeptWithoutLeases() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+        Area area = SHARED.area();
+        area.write(cluster.node(1), "f.log", "base\n");
+        Shell.in(area.on(1), "chown nobody f.log");
+        cluster.awaitSame(SOON);
+        Node second = cluster.node(2);
+        second.term();
+        second.startUnder(List.of("setpriv", "--bounding-set=-lease,-sys_ptrace"));
+        cluster.awaitReady();
+        try (Appender program = new Appender(area.on(second).resolve("f.log"))) {
+            area.write(cluster.node(1), "f.log", "replaced\n");
+            area.awaitContent("f.log", "replaced\n");
+
+            program.append("late\n");
+
+            awaitStanding(area, "base\nlate\n");
+            cluster.awaitSame(SOON);
+            assertThat(files(area.on(3))).anyMatch(file -> file.toString().contains("f (conflict node2 "));
+        } finally {
+            second.term();
+            second.start();
+            cluster.awaitReady();
+        }
     }
 
     /// The old revision stays readable from every node, though a program wrote over its bytes on one.

@@ -24,7 +24,7 @@ final class RotationTest {
         "app.log, app.log~",
         "app.log, app.log",
         "scene.blend, scene.blend1",
-        "plan.odt, plan.odt.bak",
+        "login.php, login.php.bak",
         "data.4711, data",
         "shop-2026.sql.4711, shop-2026.sql",
         "a.1, b.2"

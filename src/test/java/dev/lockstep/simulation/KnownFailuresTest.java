@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The failures that `docs/inside/simulation.md` lists, each as its shortest script. None loses bytes or leaves
-/// different
-/// ones. One that is mended moves to [FoundBySimulationTest].
+/// different ones. One that is mended moves to [FoundBySimulationTest].
 final class KnownFailuresTest {
     private final List<Script.Line> lines = new ArrayList<>();
 

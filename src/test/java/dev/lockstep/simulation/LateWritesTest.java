@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.RelativePath;
@@ -37,14 +38,14 @@ final class LateWritesTest {
         acts(millis, 1, new UserStep.Close(1), 0);
     }
 
-    /// The number of operations of node 2 from a time up to its exchange.
-    private int operationsBeforeExchange(int fromMillis) {
+    /// The number of operations of node 2 from a time up to a certain one.
+    private int operationsBefore(String operation, int fromMillis) {
         List<String> told = new ArrayList<>();
         Simulation.run(new Script(SETTING, lines), snapshots, told::add);
         return (int) told.stream()
                 .filter(line -> Double.parseDouble(line.substring(0, line.indexOf(" ms"))) >= fromMillis)
                 .filter(line -> line.contains("node 2 ") && !line.contains(" hint ") && !line.contains(" applied "))
-                .takeWhile(line -> !line.contains("EXCHANGE"))
+                .takeWhile(line -> !line.contains(operation))
                 .count();
     }
 
@@ -56,7 +57,7 @@ final class LateWritesTest {
             lines.clear();
             save(700, bytes);
             save(3_000, bytes);
-            int operation = operationsBeforeExchange(3_001) + offset;
+            int operation = operationsBefore("EXCHANGE", 3_001) + offset;
             acts(3_001, 2, new UserStep.Sneak(FILE, 7), operation);
             if (isKilled) {
                 lines.add(new Script.Line(3_001 * MILLI, new Script.Happening.Killed(2, operation + 12)));
@@ -66,6 +67,20 @@ final class LateWritesTest {
             copies += ending.paths().size() - 1;
         }
         assertThat(copies).as("edits of the old file").isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100_000, 1_100_000})
+    void editInTheMomentOfAnAppendIsKept(int bytes) {
+        for (int offset = -1; offset <= 4; offset++) {
+            lines.clear();
+            save(700, bytes);
+            acts(3_000, 1, new UserStep.Open(1, FILE, UserStep.Opening.APPEND), 0);
+            acts(3_000, 1, new UserStep.Write(1, 5, 1), 0);
+            acts(3_000, 1, new UserStep.Close(1), 0);
+            acts(3_001, 2, new UserStep.Sneak(FILE, 7), operationsBefore("append photo", 3_001) + offset);
+            assertThat(Simulation.run(new Script(SETTING, lines), snapshots, null).violations()).as("offset %d", offset).isEmpty();
+        }
     }
 
     @ParameterizedTest
