@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when a file is read again that programs or this node append to. Only a read of the whole file proves that its
+/// Decides when a file is read again that programs or this node append to. Only a read of the whole file proves that
+/// its
 /// old bytes are unchanged, so these reads may take a tenth of the time. Owned by the control loop.
 final class GrowingFiles {
     private static final int REST = 9;
@@ -42,7 +43,9 @@ final class GrowingFiles {
     void wasAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null || !rest.isAppended()) {
-            put(path, new Rest(inode, nowNanos + Math.min(REST * sizeBytes * READ_NANOS_PER_BYTE, REST_NANOS_MAX), true));
+            put(
+                    path,
+                    new Rest(inode, nowNanos + Math.min(REST * sizeBytes * READ_NANOS_PER_BYTE, REST_NANOS_MAX), true));
         }
     }
 

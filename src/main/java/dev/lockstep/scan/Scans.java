@@ -1,7 +1,7 @@
 package dev.lockstep.scan;
 
-import dev.lockstep.index.IndexRecord;
 import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.RelativePath;

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Timeout;
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// The one of [KnownFailuresTest] that comes in every few thousand seeds.
-    private static final Pattern KNOWN = Pattern.compile("proposes damage as an edit: \\S*recovered.* \\(1\\)$");
+    /// The two of [KnownFailuresTest] that come once in about a thousand seeds.
+    private static final Pattern KNOWN = Pattern.compile(
+            "seed \\d+: (node \\d proposes damage as an edit: (\\S*recovered[^;]*|[^;]*sizeBytes=0\\])(; | \\(\\d\\)$))+");
 
     @Test
     void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
@@ -31,6 +32,6 @@ final class FreshSeeds {
         for (long seed = first; System.nanoTime() < endNanos; seed += SEEDS_AT_ONCE) {
             violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::withAnyOptions));
         }
-        assertThat(violations).allMatch(KNOWN.asPredicate());
+        assertThat(violations).allMatch(KNOWN.asMatchPredicate());
     }
 }

@@ -66,6 +66,28 @@ final class KnownFailuresTest {
                 "node 2 proposes damage as an edit: recovered-.*");
     }
 
+    /// The loss empties a file whose name has passed to another entry meanwhile.
+    @Test
+    void emptiedFileIsReplicatedAsAConflictCopy() {
+        acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
+        acts(700.000, 2, new UserStep.Open(2, at("b"), Opening.TRUNCATE), 0);
+        acts(700.421, 3, new UserStep.Open(3, at("c"), Opening.APPEND), 10);
+        acts(701.129, 2, new UserStep.Sync(2), 30);
+        acts(701.129, 2, new UserStep.Close(2), 30);
+        acts(702.869, 3, new UserStep.Write(3, 3, 2), 0);
+        acts(706.681, 3, new UserStep.Close(3), 0);
+        acts(1230.190, 2, new UserStep.MakeDirectories(at("a")), 0);
+        acts(1230.190, 2, new UserStep.Open(4, at("a/b"), Opening.TRUNCATE), 2);
+        acts(1230.190, 2, new UserStep.RemoveTree(at("c")), 0);
+        acts(1230.190, 2, new UserStep.Open(5, at("c"), Opening.TRUNCATE), 0);
+        acts(1230.487, 2, new UserStep.Write(5, 5, 1), 21);
+        acts(1230.744, 2, new UserStep.Close(4), 0);
+        happens(3312.578, new Happening.PowerLostEverywhere());
+        assertShows(
+                new Setting(302287, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true),
+                "node 1 proposes damage as an edit: c .*sizeBytes=0.*");
+    }
+
     /// A list is set while another node makes the file a symlink; the next file there inherits it on all nodes but one.
     @Test
     void accessListOutlivesASymlink() {

@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.RelativePath;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writes to a file while its node replaces it, or afterwards, before each disk operation of that node.
 final class LateWritesTest {
@@ -79,7 +79,10 @@ final class LateWritesTest {
             acts(3_000, 1, new UserStep.Write(1, 5, 1), 0);
             acts(3_000, 1, new UserStep.Close(1), 0);
             acts(3_001, 2, new UserStep.Sneak(FILE, 7), operationsBefore("append photo", 3_001) + offset);
-            assertThat(Simulation.run(new Script(SETTING, lines), snapshots, null).violations()).as("offset %d", offset).isEmpty();
+            assertThat(Simulation.run(new Script(SETTING, lines), snapshots, null)
+                            .violations())
+                    .as("offset %d", offset)
+                    .isEmpty();
         }
     }
 

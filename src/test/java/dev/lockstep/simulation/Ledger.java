@@ -363,15 +363,17 @@ final class Ledger {
             Bytes content = Bytes.wrap(inode.bytes);
             stands(machine, digests.of(content), 1);
             // The file that the node found there may be torn, and is only put back.
-            boolean isPutBack = StagedName.parse(source.name()).filter(name -> name.expected().endsWith(digests.of(content).toString())).isPresent();
+            boolean isPutBack = StagedName.parse(source.name())
+                    .filter(name -> name.expected().endsWith(digests.of(content).toString()))
+                    .isPresent();
             if (!isPutBack) {
-placed.add(new Placed(
-                    machine,
-                    target,
-                    digests.of(content),
-                    text(content),
-                    simulation.time().nowNanos()));
-}
+                placed.add(new Placed(
+                        machine,
+                        target,
+                        digests.of(content),
+                        text(content),
+                        simulation.time().nowNanos()));
+            }
         }
         // Else it is a program's file that returns to the folder.
         StagedName.parse(source.name())

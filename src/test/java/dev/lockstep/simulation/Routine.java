@@ -24,10 +24,14 @@ enum Routine {
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 700 * MILLI;
 
-    final RelativePath path;
+    private final String path;
 
     Routine(String path) {
-        this.path = RelativePath.of(path);
+        this.path = path;
+    }
+
+    RelativePath path() {
+        return RelativePath.of(path);
     }
 
     /// Takes the routines in turn.
@@ -36,7 +40,7 @@ enum Routine {
     }
 
     Script write(long seed) {
-        Author author = new Author(new Random(seed * 0x9E3779B97F4A7C15L + 5), path);
+        Author author = new Author(new Random(seed * 0x9E3779B97F4A7C15L + 5), path());
         switch (this) {
             case TURNS -> author.turns();
             case ROTATION -> author.rotation();

@@ -50,11 +50,11 @@ final class RoutineOracle {
     /// The node of a machine is about to use its disk.
     void observe(SimulatedMachine machine) {
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
-        Inode now = machine.disk().findOrNull(machine.folder(), routine.path);
+        Inode now = machine.disk().findOrNull(machine.folder(), routine.path());
         long nowNanos = simulation.time().nowNanos();
         // A node's steps in one turn take no virtual time.
         if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
-            simulation.violation("node " + machine.number() + " lacks " + routine.path + " for a time");
+            simulation.violation("node " + machine.number() + " lacks " + routine.path() + " for a time");
         }
         if (now == null) {
             boolean isGone = follower.file != null && follower.missingSinceNanos < 0;
@@ -88,7 +88,7 @@ final class RoutineOracle {
                         .mapToLong(step -> step instanceof UserStep.AppendInTurn append ? append.copies() : 0)
                         .sum()
                 * SimulatedUser.TOKEN_BYTES;
-        Content content = view.find(routine.path).map(Entry::content).orElse(null);
+        Content content = view.find(routine.path()).map(Entry::content).orElse(null);
         if (!(content instanceof Content.File file) || file.sizeBytes() != sizeBytes) {
             simulation.violation("the upload of " + sizeBytes + " bytes ends as " + content);
         }
@@ -135,7 +135,7 @@ final class RoutineOracle {
             write(step, nights.getLast());
         });
         Bytes before = Bytes.wrap(nights.get(Math.max(0, nights.size() - 2)).toByteArray());
-        Optional<Content> restored = view.versions(routine.path)
+        Optional<Content> restored = view.versions(routine.path())
                 .previous()
                 .flatMap(HistoryRecord::state)
                 .map(HistoryRecord.State::content);
