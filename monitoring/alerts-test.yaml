@@ -97,6 +97,26 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepPlaceLoose", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
+  - name: versions on too few servers
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_contents_with_too_few_holders{instance="west1"}', values: '3x20'}
+      - {series: 'lockstep_contents_with_too_few_holders{instance="west2"}', values: '3x5 0x14'}
+      - {series: 'lockstep_files_without_holder{instance="west1"}', values: '0x20'}
+      - {series: 'lockstep_files_without_holder{instance="west2"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepTooFewHolders", alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{labels: '{instance="west1"}', value: 1}]
+  - name: a file that does not fit on a majority
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_files_without_room{instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_files_without_room{instance="west2"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepFilesWaitForRoom", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{instance="west1"}', value: 1}]
   - name: files that cannot be written or read
     interval: 1m
     input_series:

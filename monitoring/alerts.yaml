@@ -58,6 +58,20 @@ groups:
         annotations:
           summary: A place on {{ $labels.instance }} is not replicated.
           description: "`lockstep doctor` on that server names it, and the command that mends it."
+      - alert: LockstepTooFewHolders
+        expr: lockstep_contents_with_too_few_holders + lockstep_files_without_holder > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks {{ $value }} versions of files that less than a majority of the servers holds."
+          description: Take no server away. `lockstep status` on that server says what holds up the copying.
+      - alert: LockstepFilesWaitForRoom
+        expr: lockstep_files_without_room > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} files on {{ $labels.instance }} do not fit on a majority of the servers."
+          description: "`lockstep status` on that server names them, and how much room is lacking where."
       - alert: LockstepEntriesFail
         expr: lockstep_unplaceable_entries + lockstep_unreadable_entries > 0
         for: 10m

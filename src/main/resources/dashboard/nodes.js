@@ -26,6 +26,7 @@ function mayFail(voters) {
     const left = Math.floor((voters.length - 1) / 2) - silent;
     if (left < 0) return 'changes wait';
     if (!left) return silent ? 'no other may fail' : 'none may fail';
+    if (state.cluster.tooFewHolders) return `${many(state.cluster.tooFewHolders, 'version')} on too few of them`;
     const number = left === 1 ? 'one' : left;
     return silent ? `${number} more may fail` : `any ${number} may fail`;
 }

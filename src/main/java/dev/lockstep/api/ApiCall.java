@@ -198,17 +198,27 @@ final class ApiCall {
         void run() throws IOException, InterruptedException;
     }
 
+    /// An order that returns further fields of the answer.
+    @FunctionalInterface
+    interface Report {
+        Map<String, ?> give() throws IOException, InterruptedException;
+    }
+
     /// Answers 409 with the reason if the order fails.
-    void order(Order order) throws IOException, InterruptedException {
+    void report(Report order) throws IOException, InterruptedException {
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("done", true);
         try {
-            order.give().ifPresent(command -> answer.put("command", command));
+            answer.putAll(order.give());
         } catch (IOException refused) {
             error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
             return;
         }
         json(answer);
+    }
+
+    void order(Order order) throws IOException, InterruptedException {
+        report(() -> order.give().map(command -> Map.of("command", command)).orElse(Map.of()));
     }
 
     /// Like [#order], without a command.

@@ -74,6 +74,18 @@ final class MetricsText {
                         "lockstep_unsupported_entries",
                         "Entries of a kind that is not replicated",
                         status.unsupported().size()),
+                gauge(
+                        "lockstep_files_without_room",
+                        "Local files that do not fit on a majority",
+                        status.noRoom().size()),
+                gauge(
+                        "lockstep_contents_with_too_few_holders",
+                        "Contents that this server lacks and less than a majority holds; sum over the servers",
+                        status.holders().tooFew()),
+                gauge(
+                        "lockstep_files_without_holder",
+                        "Files whose bytes no server has",
+                        status.holders().none()),
                 gauge("lockstep_conflict_copies", "Conflict copies in the catalog", status.conflicts()),
                 gauge(
                         "lockstep_loose_places",

@@ -1,5 +1,6 @@
 package dev.lockstep.api;
 
+import dev.lockstep.cluster.Members;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
@@ -96,11 +97,20 @@ final class OrderResources {
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
-        call.perform(() -> node.members().remove(member(call)));
+        call.report(() -> Map.of(
+                "givenUp",
+                node.members()
+                        .remove(member(call), flag(call, "force"), node.checks().holders())));
     }
 
     void replace(ApiCall call) throws IOException, InterruptedException {
-        call.order(() -> node.members().replace(member(call)));
+        call.report(() -> {
+            Members.Replaced replaced = node.members()
+                    .replace(member(call), flag(call, "force"), node.checks().holders());
+            return replaced.command()
+                    .map(command -> Map.of("givenUp", replaced.losses(), "command", command))
+                    .orElse(Map.of("givenUp", replaced.losses()));
+        });
     }
 
     void address(ApiCall call) throws IOException, InterruptedException {

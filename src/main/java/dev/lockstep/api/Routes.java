@@ -48,14 +48,14 @@ final class Routes {
     private static final String SYNCED = "done index absent unsettled{} unplaced{node}";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
-            undone{changes files bytes unsent isLarge}
+            undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
             builds{node version commit} noLeases""";
     private static final String CLUSTER = """
-            node version commit now folder entries bytes conflicts committed transfers{bytes from to{node bytes}}
+            node version commit now folder entries bytes conflicts tooFewHolders committed transfers{bytes from to{node bytes}}
             verdict{kind tone node since title when text steps{text command page} warning done total also}
             nodes{node address role votes witness reader halted tone why note answers heard version commit started
             applied placed behind pending toPlace placedEntries entries diskBytes freeBytes historyBytes watching
@@ -115,6 +115,7 @@ final class Routes {
         add("GET", "/v1/events", READ, NOTHING, allowed(EVENTS), state::events);
         add("GET", "/v1/members", READ, NOTHING, allowed(MEMBERS), state::members);
         add("GET", "/v1/me/", READ, NOTHING, allowed("name role mayAdd readOnly"), state::me);
+        add("GET", "/v1/room", READ, NOTHING, REFUSED, state::room);
         add("GET", "/v1/tree", READ, NOTHING, REFUSED, state::tree);
         add("GET", "/v1/trace/", READ, NOTHING, asOnDisk(Wish.READ, TRACE), state::trace);
         add("GET", "/v1/ignored/", READ, NOTHING, asOnDisk(Wish.READ, IGNORED), state::ignored);

@@ -64,6 +64,10 @@ final class StateResources {
                         .toList()));
     }
 
+    void room(ApiCall call) throws IOException {
+        call.json(Map.of("parts", node.stateUse()));
+    }
+
     void cluster(ApiCall call) throws IOException {
         call.json(call.clearance().isGuest() ? overview.viewWithoutReasons() : overview.view());
     }

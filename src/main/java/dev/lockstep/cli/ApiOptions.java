@@ -173,6 +173,7 @@ final class ApiOptions {
         ApiClient.Answer response = client.post(path, body, timeout);
         JsonNode answer = ApiClient.parse(response);
         if (response.statusCode() == 200) {
+            answer.path("givenUp").forEach(loss -> System.err.println("lockstep: warning: " + loss.asString()));
             System.out.println(answer.path("command").asString(done));
             return ExitCode.OK;
         }

@@ -61,6 +61,13 @@ final class DoctorCommand implements Callable<Integer> {
             }
             findings.good(status.path("node").asString() + " runs and answers at " + client.address());
             StatusCheck.run(status, findings);
+            for (JsonNode part : ApiClient.parse(client.get("/v1/room")).path("parts")) {
+                if (part.path("bytes").asLong() > 0) {
+                    findings.good(Table.size(part.path("bytes").asLong()) + " in "
+                            + part.path("part").asString() + "/: "
+                            + part.path("bound").asString());
+                }
+            }
             JsonNode cluster = ApiClient.parse(client.get("/v1/cluster"));
             ofCluster = ExitCode.of(cluster);
             for (JsonNode other : cluster.path("nodes")) {

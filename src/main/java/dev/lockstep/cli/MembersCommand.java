@@ -17,7 +17,9 @@ import tools.jackson.databind.JsonNode;
             MembersCommand.At.class,
         })
 final class MembersCommand implements Callable<Integer> {
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(120);
+
+    private static final String FORCE = "Go on even if the majority or the last copies of files are lost with NODE.";
 
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -55,7 +57,8 @@ final class MembersCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description = "Remove NODE from the cluster. Its folder is left unchanged and no longer replicated.")
+            description =
+                    "Remove NODE from the cluster, once the others hold its files. Its folder is left unchanged and no longer replicated.")
     static final class Remove implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -63,9 +66,13 @@ final class MembersCommand implements Callable<Integer> {
         @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
         @Override
         public Integer call() throws InterruptedException {
-            return api.order("/v1/members/remove", body(node), CHANGE_TIMEOUT, node + " is no member any more");
+            return api.order(
+                    "/v1/members/remove", body(node, isForced), CHANGE_TIMEOUT, node + " is no member any more");
         }
     }
 
@@ -79,11 +86,14 @@ final class MembersCommand implements Callable<Integer> {
         @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
         @Override
         public Integer call() throws InterruptedException {
             return api.order(
                     "/v1/members/replace",
-                    body(node),
+                    body(node, isForced),
                     CHANGE_TIMEOUT,
                     "the old store of " + node + " is out; start " + node
                             + " with its usual command and it joins again");
@@ -112,7 +122,7 @@ final class MembersCommand implements Callable<Integer> {
         }
     }
 
-    private static String body(String node) {
-        return "{\"node\":\"" + Escape.json(node) + "\"}";
+    private static String body(String node, boolean isForced) {
+        return "{\"node\":\"" + Escape.json(node) + "\",\"force\":" + isForced + "}";
     }
 }

@@ -48,6 +48,7 @@ final class RecoverCommand implements Callable<Integer> {
                             ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
                             : " as usual")
                     + "; then let new servers in: lockstep invite");
+            NodeRun.tell("once it runs, lockstep status names the files whose bytes only the others had");
             return ExitCode.OK;
         } catch (StateDirectory.InUse running) {
             NodeRun.tell(running.fact() + ": stop that node first: " + InstalledService.howToStop(options.file()));

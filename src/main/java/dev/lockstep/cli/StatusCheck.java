@@ -41,6 +41,7 @@ final class StatusCheck {
             findings.warning(status.path("noLeases").asString(), "see docs/open-files.md");
         }
         entries(status.path("unplaceable"), "cannot be written into the folder", findings);
+        entries(status.path("noRoom"), "do not fit on a majority of the servers", findings);
         entries(status.path("unreadable"), "cannot be read", findings);
         String owners = status.path("ownersUnset").asString("");
         if (!owners.isEmpty()) {

@@ -153,6 +153,7 @@ final class StatusText {
         status.path("pendingPaths").forEach(path -> pending.add(path.asString()));
         appendLines(text, node, "pending", pending, status.path("pending").asInt());
         problems(text, node, "cannot be placed", status.path("unplaceable"));
+        problems(text, node, "waits for room", status.path("noRoom"));
         problems(text, node, "cannot be read", status.path("unreadable"));
         problems(text, node, "not supported", status.path("unsupported"));
         String owners = status.path("ownersUnset").asString();

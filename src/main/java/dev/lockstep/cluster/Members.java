@@ -21,11 +21,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The members of a running cluster, and the commands that change them, one at a time. Thread-safe.
 public final class Members implements FoundingAnswers.MemberView {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /// For the count that names the losses of a forced removal.
+    private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
+
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration APPLY_RETRY = Duration.ofMillis(2);
     private static final Duration INVITATION_LASTS = Duration.ofHours(1);
@@ -92,6 +96,15 @@ public final class Members implements FoundingAnswers.MemberView {
                 .toList();
     }
 
+    /// The members that propose changes of files: the servers, and those that are joining as one.
+    public List<NodeId> proposers() {
+        MemberList now = consensus.members();
+        return now.all().stream()
+                .filter(one -> !now.readers().contains(one) && !now.witness().equals(Optional.of(one)))
+                .map(Member::node)
+                .toList();
+    }
+
     public List<Member> all() {
         return consensus.members().all();
     }
@@ -135,10 +148,19 @@ public final class Members implements FoundingAnswers.MemberView {
         return "lockstep join " + self.address() + " " + made;
     }
 
-    /// Removes a member. Its folder is left unchanged; its store can never return.
+    /// Removes a member, once the servers that stay hold its contents. Its folder is left unchanged; its store can
+    /// never return.
     ///
+    /// @param isForced whether to go on although the majority or last copies are lost
+    /// @return the losses, each as a clause for people
     /// @throws IOException if the change cannot be made now; it is safe to retry
-    public void remove(NodeId node) throws IOException, InterruptedException {
+    public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
+            throws IOException, InterruptedException {
+        return remove(node, _ -> isForced, survey);
+    }
+
+    private List<String> remove(NodeId node, Predicate<Departure> isForced, Departure.Survey survey)
+            throws IOException, InterruptedException {
         Member old = required(node);
         if (all().size() == 1) {
             throw new IOException(node + " is the only member: to end the cluster, stop it");
@@ -146,9 +168,34 @@ public final class Members implements FoundingAnswers.MemberView {
         if (servers().equals(List.of(old))) {
             throw new IOException(node + " is the only member with the folder: let another server in first");
         }
+        List<String> losses = list().contains(old) ? prepare(old, isForced, survey) : List.of();
         decide(new Command.PermitReplacement(old.node(), old.store()));
         handOver(old);
         change(new MemberChange(old, Standing.GONE));
+        return losses;
+    }
+
+    /// Waits for the other servers to copy the contents of a voter.
+    private List<String> prepare(Member leaving, Predicate<Departure> isForced, Departure.Survey survey)
+            throws IOException, InterruptedException {
+        long logIndex = patiently(() -> PeerCalls.await(consensus.readIndex(), CHANGE_TIMEOUT));
+        long beganNanos = System.nanoTime();
+        while (true) {
+            Departure departure = Departure.survey(consensus.members(), leaving, logIndex, survey);
+            Duration patience = isForced.test(departure) ? FORCED_PATIENCE : PATIENCE;
+            if (departure.isPreparing() && System.nanoTime() - beganNanos < patience.toNanos()) {
+                Thread.sleep(RETRY);
+            } else if (departure.losses().isEmpty() || isForced.test(departure)) {
+                return departure.losses();
+            } else {
+                throw new IOException(
+                        leaving.node() + " stays a member: without it, " + String.join("; ", departure.losses())
+                                + (departure.isPreparing()
+                                        ? ". The servers go on copying: repeat the command later"
+                                        : ". See lockstep status")
+                                + ", or accept the loss with --force");
+            }
+        }
     }
 
     /// Transfers leadership before the leader is removed, so that no election is needed.
@@ -168,20 +215,26 @@ public final class Members implements FoundingAnswers.MemberView {
         }
     }
 
-    /// Removes a node's lost store, so that the node can return with a new one.
+    /// @param command to run on the returning server; empty in a cluster without keys, where its usual command is
+    /// enough
+    /// @param losses  each as a clause for people
+    public record Replaced(Optional<String> command, List<String> losses) {}
+
+    /// Removes a node's lost store, so that the node can return with a new one. For a node that does not answer, this
+    /// never refuses.
     ///
-    /// @return the command to run on the returning server; empty in a cluster without keys, where its usual
-    ///     command is enough
     /// @throws IOException if the change cannot be made now; it is safe to retry
-    public Optional<String> replace(NodeId node) throws IOException, InterruptedException {
+    public Replaced replace(NodeId node, boolean isForced, Departure.Survey survey)
+            throws IOException, InterruptedException {
         if (node.equals(self.node())) {
             throw new IOException("a node cannot replace itself: ask another one");
         }
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? " --reader" : "";
-        if (member(node).isPresent() || lostStores(node).isEmpty()) {
-            remove(node);
-        }
-        return self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty();
+        List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
+                ? remove(node, departure -> isForced || !departure.isAnswering(), survey)
+                : List.of();
+        return new Replaced(
+                self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty(), losses);
     }
 
     /// Sets the address of a member that cannot announce it itself.

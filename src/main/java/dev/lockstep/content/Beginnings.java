@@ -10,8 +10,8 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The first bytes of large contents whose transfer broke off. The next transfer continues after them.
 /// Thread-safe.
@@ -28,15 +28,26 @@ public final class Beginnings {
         this.staged = staged;
     }
 
-    /// Opens the received first bytes of a content. They may be damaged.
-    ///
-    /// @return null if there are none
-    public @Nullable OpenContent open(Content.File content) throws IOException {
-        RelativePath path = path(content.digest());
-        Stamp stamp = state.stat(path);
-        return stamp == null
-                ? null
-                : new OpenFile(state.openRead(path), Math.min(stamp.sizeBytes(), content.sizeBytes()), null);
+    /// The number of first bytes of a content that were received; they may be damaged.
+    long bytes(Content.File content) throws IOException {
+        Stamp stamp = content.sizeBytes() < BYTES_MIN ? null : state.stat(path(content.digest()));
+        return stamp == null ? 0 : Math.min(stamp.sizeBytes(), content.sizeBytes());
+    }
+
+    /// Gives the kept bytes to a transfer.
+    void take(Digest digest, RelativePath part) throws IOException {
+        state.rename(path(digest), state, part, RenameMode.REPLACE);
+    }
+
+    /// The contents with kept bytes.
+    public List<Digest> list() throws IOException {
+        return state.list(staged).stream()
+                .map(item -> item.name().toString())
+                .filter(name -> name.endsWith(BEGUN))
+                .map(name -> name.substring(0, name.length() - BEGUN.length()))
+                .filter(KeptFiles::isContentName)
+                .map(Digest::parse)
+                .toList();
     }
 
     /// Removes the kept bytes, once the content is complete or they are found to be wrong.

@@ -5,7 +5,6 @@ import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.FreeSpace;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Bytes;
@@ -16,6 +15,7 @@ import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,10 +28,6 @@ public final class ContentStore {
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
     private static final int COPY_BUFFER_BYTES = 1 << 16;
-    /// Left free for the log and the stores, which may be on the same disk.
-    private static final long SPARE_BYTES = 16L << 20;
-
-    private static final Room.Maker NOTHING_GIVES_WAY = _ -> false;
 
     private final FolderRoot state;
     private final RelativePath staged;
@@ -43,27 +39,33 @@ public final class ContentStore {
     private final Prefixes prefixes;
     private final GrowingCopies growing;
     private final UndoneContents undone = new UndoneContents(this);
-    private volatile Room.Maker maker = NOTHING_GIVES_WAY;
+    private final Reservations reservations;
 
     private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
 
     /// @param state the state directory, with [#STAGED] and [#HISTORY] in it
     /// @param folder on the same file system as `state`
     public ContentStore(FolderRoot state, FolderRoot folder, FolderIndex index) {
-        this(state, STAGED, HISTORY, folder, index);
+        this(state, STAGED, HISTORY, folder, index, InstantSource.system());
     }
 
     /// @param state the folder itself if the state directory is on another file system
     public ContentStore(
-            FolderRoot state, RelativePath staged, RelativePath history, FolderRoot folder, FolderIndex index) {
+            FolderRoot state,
+            RelativePath staged,
+            RelativePath history,
+            FolderRoot folder,
+            FolderIndex index,
+            InstantSource clock) {
         this.state = state;
+        this.reservations = new Reservations(state);
         this.staged = staged;
         this.inFolder = new FolderContents(folder, index, inline);
         this.beginnings = new Beginnings(state, staged);
         this.files = new KeptFiles(state, staged, history, beginnings);
         this.prefixes = new Prefixes(state, history);
-        this.old = new OldContents(state, history, prefixes);
-        this.growing = new GrowingCopies(state, folder, index, prefixes, () -> files.partPath("growing"));
+        this.old = new OldContents(state, history, prefixes, clock);
+        this.growing = new GrowingCopies(state, folder, index, prefixes, reservations, () -> files.partPath("growing"));
     }
 
     /// Contents from the log that may not be on disk yet.
@@ -133,47 +135,93 @@ public final class ContentStore {
     }
 
     /// Starts to receive a content in order. May wait for pruning, so do not call it on the control loop.
-    public Receiver receive(Content.File content) throws IOException {
-        maker.admit(content.sizeBytes());
-        boolean _ = hasRoom(content.sizeBytes() + SPARE_BYTES);
-        return receive(files.partPath(content.digest()), files::stagedPath, content, maker);
+    ///
+    /// @throws LackOfRoom if it does not fit
+    public Receiver receive(Content.File content, Reservations.DataSize data) throws IOException {
+        return receive(content, files::stagedPath, reservations.pruning().of(content, 0, data));
     }
 
-    /// Like [#receive], for a content whose digest and size are not known yet.
+    /// Like [#receive(Content.File, Reservations.DataSize)], for a content that is not expected to have holes.
+    public Receiver receive(Content.File content) throws IOException {
+        return receive(content, content::sizeBytes);
+    }
+
+    /// Like [#receive(Content.File)], for a content whose digest and size are not known yet.
     public Receiver receiveUnknown() throws IOException {
-        return receive(files.partPath("upload"), files::stagedPath, null, maker);
+        return receive(null, files::stagedPath, reservations.pruning());
+    }
+
+    /// Continues in the file that an interrupted transfer has left, after [Receiver#received] bytes.
+    ///
+    /// @return null if there is none
+    public @Nullable Receiver resume(Content.File content, Reservations.DataSize data) throws IOException {
+        long begunBytes = beginnings.bytes(content);
+        if (begunBytes == 0) {
+            return null;
+        }
+        Receiver receiver =
+                receive(content, files::stagedPath, reservations.pruning().of(content, begunBytes, data), part -> {
+                    beginnings.take(content.digest(), part);
+                    return state.openWrite(part);
+                });
+        try {
+            receiver.resume(begunBytes);
+            return receiver;
+        } catch (IOException unreadable) {
+            receiver.close();
+            throw unreadable;
+        }
+    }
+
+    @FunctionalInterface
+    private interface Opening {
+        FileHandle of(RelativePath part) throws IOException;
     }
 
     private Receiver receive(
-            RelativePath part, Function<Digest, RelativePath> target, Content.@Nullable File expected, Room.Maker room)
+            Content.@Nullable File expected, Function<Digest, RelativePath> target, Reservations.Reservation room)
             throws IOException {
-        return new Receiver(
-                state,
-                state.createExclusive(part, 0600),
-                part,
-                target,
-                expected,
-                beginnings,
-                digest -> files.remember(digest, state.stat(target.apply(digest))),
-                room);
+        return receive(expected, target, room, part -> state.createExclusive(part, 0600));
     }
 
-    /// @param theMaker called when the disk has too little room for a content
-    public void makesRoom(Room.Maker theMaker) {
-        maker = theMaker;
+    private Receiver receive(
+            Content.@Nullable File expected,
+            Function<Digest, RelativePath> target,
+            Reservations.Reservation room,
+            Opening opening)
+            throws IOException {
+        RelativePath part = files.partPath(expected == null ? "upload" : expected.digest());
+        try {
+            Receiver.Finished finished = digest -> files.remember(digest, state.stat(target.apply(digest)));
+            return new Receiver(state, opening.of(part), part, target, expected, beginnings, finished, room);
+        } catch (IOException refused) {
+            room.close();
+            throw refused;
+        }
+    }
+
+    /// @param maker called when the disk has too little room for a content
+    public void makesRoom(Room.Maker maker) {
+        reservations.makesRoom(maker);
     }
 
     /// The free space for staged contents.
     public Room room() throws IOException {
-        FreeSpace free = state.freeSpace();
-        long inodes = free.totalInodes() == 0 ? Long.MAX_VALUE : free.freeInodes();
-        return new Room(free.availableBytes(), inodes, free.totalBytes());
+        return reservations.room();
     }
 
     /// Whether so many bytes fit on the disk, after pruning if necessary. Do not call it on the control loop.
     public boolean hasRoom(long bytes) throws IOException {
-        Room room = room();
-        return (room.bytes() >= bytes && room.files() > 0) || maker.make(bytes);
+        return reservations.hasRoom(bytes);
+    }
+
+    /// Whether so many bytes fit now, beside the spare for the log.
+    boolean fits(long bytes) throws IOException {
+        try (var _ = reservations.free().add(bytes)) {
+            return true;
+        } catch (LackOfRoom full) {
+            return false;
+        }
     }
 
     /// Stages a durable copy of a content from the folder, where a user may overwrite it, or from history, where
@@ -212,7 +260,7 @@ public final class ContentStore {
             if (source == null) {
                 return null;
             }
-            Receiver receiver = receive(content);
+            Receiver receiver = receive(content, source::dataBytes);
             boolean isCopied = false;
             try {
                 source.read(0, source.sizeBytes(), receiver::write);
@@ -316,7 +364,7 @@ public final class ContentStore {
             return;
         }
         try (OpenContent open = new OpenFile(root.openRead(source), content.sizeBytes(), null);
-                Receiver receiver = receiveHistory(content)) {
+                Receiver receiver = receive(content, files::historyPath, reservations.unchecked())) {
             open.read(0, open.sizeBytes(), receiver::write);
             receiver.finish();
         }
@@ -348,8 +396,8 @@ public final class ContentStore {
     }
 
     /// Starts to receive a content in order into history.
-    public Receiver receiveHistory(Content.File content) throws IOException {
-        return receive(files.partPath(content.digest()), files::historyPath, content, NOTHING_GIVES_WAY);
+    public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
+        return receive(content, files::historyPath, reservations.free().of(content, 0, data));
     }
 
     // --- reading ---
@@ -441,13 +489,6 @@ public final class ContentStore {
         OpenContent own = open instanceof OpenFile file ? file.toSend(content, verifies) : open;
         own = own instanceof JoinedContent joined ? joined.verified(content) : own;
         return own == null ? inFolder.openBeginning(path, content) : own;
-    }
-
-    /// Starts to receive a content in order that is read once and gets no name.
-    public Receiver receiveUnnamed(Content.File content) throws IOException {
-        RelativePath part = files.partPath(content.digest());
-        return new Receiver(
-                state, state.createExclusive(part, 0600), part, _ -> part, content, beginnings, _ -> {}, maker);
     }
 
     /// Copies a content into an empty file and verifies the copy.

@@ -10,6 +10,7 @@ import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.util.Map;
@@ -90,6 +91,11 @@ public final class FolderContents {
         return own != null && own.grownAt().isPresent();
     }
 
+    /// Whether a change with this content is being copied or proposed.
+    public boolean isProposed(Digest digest) {
+        return proposed.containsKey(digest);
+    }
+
     public void withdraw(Digest digest) {
         proposed.remove(digest);
     }
@@ -103,6 +109,12 @@ public final class FolderContents {
     /// Whether the folder index has a content at a path.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream().anyMatch(held -> path.equals(index.path(held)));
+    }
+
+    /// Whether the folder index has a content for an entry.
+    public boolean isRecorded(EntryId entry, Content content) {
+        IndexRecord record = index.main(entry);
+        return record != null && record.content().equals(content);
     }
 
     /// Opens the file at a path of the folder.

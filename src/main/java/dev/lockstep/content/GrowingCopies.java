@@ -42,6 +42,7 @@ public final class GrowingCopies {
     private final FolderRoot folder;
     private final FolderIndex index;
     private final Prefixes prefixes;
+    private final Reservations reservations;
     private final Supplier<RelativePath> partNames;
     private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -72,11 +73,13 @@ public final class GrowingCopies {
             FolderRoot folder,
             FolderIndex index,
             Prefixes prefixes,
+            Reservations reservations,
             Supplier<RelativePath> partNames) {
         this.state = state;
         this.folder = folder;
         this.index = index;
         this.prefixes = prefixes;
+        this.reservations = reservations;
         this.partNames = partNames;
     }
 
@@ -102,7 +105,8 @@ public final class GrowingCopies {
         }
         Growing one = growing(record.id());
         synchronized (one) {
-            try {
+            // The new bytes are written to the copy, and then to the file in the folder.
+            try (var _ = reservations.pruning().add(2 * (content.sizeBytes() - base.sizeBytes()))) {
                 Copy copy = one.copy;
                 Copy longer = copy != null && copy.has(base) ? extend(copy, base, content, source) : null;
                 longer = longer != null ? longer : begin(path, base, content, source);
@@ -141,7 +145,8 @@ public final class GrowingCopies {
             if (!seemsContinued(original, base.sizeBytes(), source)) {
                 return null;
             }
-            try (FileHandle file = state.createExclusive(part, 0600)) {
+            try (var _ = reservations.pruning().add(original.dataBytes());
+                    FileHandle file = state.createExclusive(part, 0600)) {
                 long _ = original.copyTo(file, base.sizeBytes());
                 MessageDigest digester = Digest.digester();
                 new OpenFile(file, base.sizeBytes(), null).read(0, base.sizeBytes(), digester::update);

@@ -95,8 +95,16 @@ public final class KeptFiles {
 
     /// Some of the contents that are staged or in history.
     public List<Digest> some(int limit) throws IOException {
-        return Stream.concat(state.list(staged).stream(), state.list(history).stream())
-                .map(item -> item.name().toString())
+        return contents(Stream.concat(state.list(staged).stream(), state.list(history).stream()), limit);
+    }
+
+    /// Some of the staged contents.
+    public List<Digest> someStaged(int limit) throws IOException {
+        return contents(state.list(staged).stream(), limit);
+    }
+
+    private static List<Digest> contents(Stream<DirectoryItem> items, int limit) {
+        return items.map(item -> item.name().toString())
                 .filter(KeptFiles::isContentName)
                 .limit(limit)
                 .map(Digest::parse)

@@ -11,6 +11,7 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,11 +26,12 @@ public final class OldContents {
     private final FolderRoot state;
     private final RelativePath history;
     private final Prefixes prefixes;
-    private final long openedNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    private final long openedNanos;
     /// Contents that recently became history without having been in the folder, with the [System#nanoTime].
     private final Map<Digest, Long> unplaced = new ConcurrentHashMap<>();
 
-    OldContents(FolderRoot state, RelativePath history, Prefixes prefixes) {
+    OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
+        this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         this.prefixes = prefixes;
         this.state = state;
         this.history = history;

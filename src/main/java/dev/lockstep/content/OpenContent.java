@@ -14,6 +14,11 @@ public interface OpenContent extends AutoCloseable {
 
     long sizeBytes();
 
+    /// The room that a copy needs: less than the size if the file has holes.
+    default long dataBytes() throws IOException {
+        return sizeBytes();
+    }
+
     /// Reads from `offset` on, until `target` is full or the content ends.
     ///
     /// @throws IOException if the file no longer holds this content

@@ -34,6 +34,11 @@ final class OpenFile implements OpenContent {
     }
 
     @Override
+    public long dataBytes() throws IOException {
+        return Math.min(sizeBytes, file.dataBytes());
+    }
+
+    @Override
     public void read(ByteBuffer target, long offset) throws IOException {
         long at = offset;
         while (target.hasRemaining() && at < sizeBytes) {

@@ -32,14 +32,15 @@ public final class Receiver implements AutoCloseable {
     private final Content.@Nullable File expected;
     private final Beginnings beginnings;
     private final Finished finished;
-    private final Room.Maker room;
+    private final Reservations.Reservation room;
     private final MessageDigest digester = Digest.digester();
     private @Nullable Digest verified;
     private long received;
     private long copiedBytes;
     private boolean isHoleAtEnd;
     private boolean isFinished;
-    private boolean isOther;
+    /// Whether the bytes so far are of no use to a later attempt.
+    private boolean isWorthless;
     private boolean isHandedOver;
 
     /// All bytes were received, but they are not the expected content.
@@ -65,7 +66,7 @@ public final class Receiver implements AutoCloseable {
             Content.@Nullable File expected,
             Beginnings beginnings,
             Finished finished,
-            Room.Maker room) {
+            Reservations.Reservation room) {
         this.beginnings = beginnings;
         this.finished = finished;
         this.room = room;
@@ -81,9 +82,18 @@ public final class Receiver implements AutoCloseable {
     ///
     /// @return the copy, until this receiver is closed
     public OpenContent beginWith(OpenContent earlier) throws IOException {
+        long dataBytes = earlier.dataBytes();
+        room.cover(dataBytes);
         copiedBytes = earlier.sizeBytes();
         earlier.copyTo(file);
+        room.written(dataBytes);
         return new OpenFile(file, copiedBytes, null);
+    }
+
+    /// Counts the bytes that the file has already as received. To be called before the first [#write].
+    void resume(long bytes) throws IOException {
+        copiedBytes = file.stamp().sizeBytes();
+        new OpenFile(file, bytes, null).read(0, bytes, this::keep);
     }
 
     /// Like [#write], for bytes that were read from that copy at the same offset.
@@ -131,11 +141,26 @@ public final class Receiver implements AutoCloseable {
     }
 
     private void put(ByteBuffer block) throws IOException {
+        long newBytes = Math.clamp(received + block.remaining() - copiedBytes, 0, block.remaining());
+        try {
+            room.cover(newBytes);
+            putMakingRoom(block);
+            room.written(newBytes);
+        } catch (IOException refused) {
+            isWorthless = LackOfRoom.reason(refused).isPresent();
+            if (isWorthless && expected != null) {
+                room.wasTooSmall(expected.digest());
+            }
+            throw refused;
+        }
+    }
+
+    private void putMakingRoom(ByteBuffer block) throws IOException {
         try {
             file.write(block.duplicate(), received);
         } catch (FolderException refused) {
             long missingBytes = expected == null ? block.remaining() : expected.sizeBytes() - received;
-            if (refused.errno() != Errno.NO_SPACE || !room.make(missingBytes)) {
+            if (refused.errno() != Errno.NO_SPACE || !room.makeRoom(missingBytes)) {
                 throw refused;
             }
             file.write(block, received);
@@ -215,22 +240,24 @@ public final class Receiver implements AutoCloseable {
         }
         Content.File got = new Content.File(Digest.finish(digester), received);
         if (expected != null && !got.equals(expected)) {
-            isOther = true;
+            isWorthless = true;
             throw new OtherContent(expected);
         }
         verified = got.digest();
+        room.close();
         return got;
     }
 
     @Override
     public void close() throws IOException {
+        room.close();
         if (!isHandedOver) {
             file.close();
         }
         if (isFinished || state.stat(part) == null) {
             return;
         }
-        if (expected == null || isOther || copiedBytes > received) {
+        if (expected == null || isWorthless || copiedBytes > received) {
             state.unlink(part);
         } else {
             beginnings.keep(expected.digest(), part);

@@ -16,6 +16,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -117,6 +118,9 @@ public final class Staging {
     ///
     /// @return null if the link cannot be made: then a kill may give the directory an entry of its own
     public @Nullable Location announce(Entry directory, RelativePath path) {
+        if (path.toBytes().size() > Limits.PATH_BYTES_MAX) {
+            return null;
+        }
         Location note = beside.child(StagedName.place(
                         directory.id(),
                         Revision.NONE,
@@ -172,8 +176,9 @@ public final class Staging {
                 && contents.takeStaged(file.digest(), at.path())) {
             return new Staged(at, give(entry, at, like), true);
         }
-        if (isLarge && isBeside) {
-            // If this node has the content elsewhere, fetching finds it, outside the control loop.
+        boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
+        if (isBeside && (isLarge || (isOutsideLog && !contents.fits(file.sizeBytes())))) {
+            // If this node has the content elsewhere, fetching finds it and makes room, outside the control loop.
             return null;
         }
         if (isLarge) {

@@ -33,6 +33,11 @@ public interface FileHandle extends Rights, AutoCloseable {
     /// @return number of bytes copied; less than `bytes` only at the end of this file
     long copyTo(FileHandle target, long bytes) throws FolderException;
 
+    /// The size of the file without its holes.
+    default long dataBytes() throws FolderException {
+        return stamp().sizeBytes();
+    }
+
     /// Truncates the file, or extends it with zeros.
     void truncate(long sizeBytes) throws FolderException;
 

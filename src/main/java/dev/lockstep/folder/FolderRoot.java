@@ -138,6 +138,9 @@ public interface FolderRoot extends AutoCloseable {
     /// Like [#openRead], and every write goes to the end of the file, whatever offset it names.
     FileHandle openAppend(RelativePath path) throws FolderException;
 
+    /// Like [#openRead], for writing at any offset as well.
+    FileHandle openWrite(RelativePath path) throws FolderException;
+
     /// Creates a file and opens it for reading and writing.
     ///
     /// @param mode permission bits, 0 to 0777; the umask does not apply

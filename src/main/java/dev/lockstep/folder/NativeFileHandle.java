@@ -173,6 +173,19 @@ final class NativeFileHandle implements FileHandle {
         return end;
     }
 
+    @Override
+    public long dataBytes() throws FolderException {
+        long end = stamp().sizeBytes();
+        long bytes = 0;
+        long at = seek(SEEK_DATA, 0, end);
+        while (at < end) {
+            long hole = seek(SEEK_HOLE, at, end);
+            bytes += hole - at;
+            at = seek(SEEK_DATA, hole, end);
+        }
+        return bytes;
+    }
+
     /// The offset of the next data or hole at or after `offset`; `end` if there is none.
     private long seek(int what, long offset, long end) throws FolderException {
         int number = descriptor.acquire();

@@ -271,6 +271,11 @@ public final class NativeFolderRoot implements FolderRoot {
         return openRegular(path, OpenFlags.READ_WRITE | OpenFlags.APPEND);
     }
 
+    @Override
+    public FileHandle openWrite(RelativePath path) throws FolderException {
+        return openRegular(path, OpenFlags.READ_WRITE);
+    }
+
     private NativeFileHandle openRegular(RelativePath path, int access) throws FolderException {
         return within(scratch -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);

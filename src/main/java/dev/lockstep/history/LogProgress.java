@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// The log index that this node's catalog has applied, and when. Wakes threads that wait for an index.
 /// Thread-safe.
@@ -49,9 +50,14 @@ public final class LogProgress implements AutoCloseable {
     /// Waits until the catalog has applied this index.
     ///
     /// @return false after the timeout, or if the node stops
-    public synchronized boolean await(long index, Duration timeout) throws InterruptedException {
+    public boolean await(long index, Duration timeout) throws InterruptedException {
+        return await(index, timeout, () -> false);
+    }
+
+    /// @param isOver ends the wait as well; asked again after each [#wake]
+    synchronized boolean await(long index, Duration timeout, BooleanSupplier isOver) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (logIndex < index && !isClosed) {
+        while (logIndex < index && !isClosed && !isOver.getAsBoolean()) {
             long leftNanos = deadline - System.nanoTime();
             if (leftNanos <= 0) {
                 return false;
@@ -59,6 +65,10 @@ public final class LogProgress implements AutoCloseable {
             TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
         return !isClosed;
+    }
+
+    synchronized void wake() {
+        notifyAll();
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -257,21 +259,25 @@ final class Pruner implements Room.Maker {
 
     /// Selects the contents that this node should copy. While history is nearly full, it accepts only those of
     /// higher worth than one that it has. Others would be removed at once and copied again.
-    synchronized List<Content.File> welcome(List<Content.File> contents) {
-        List<Content.File> welcome = new ArrayList<>();
-        Map<Digest, Long> worth = Map.of();
-        for (Content.File content : contents) {
-            Use with = last.use().with(OldContent.diskBytes(content.sizeBytes()));
-            if (!with.isFarWithin(last.bounds()) && worth.isEmpty()) {
-                worth = worth(contents.stream().map(Content.File::digest).toList());
+    ///
+    /// @return is asked about each of the contents just before it would be copied
+    Predicate<Content.File> welcome(List<Content.File> contents) {
+        Map<Digest, Long> worth = new HashMap<>();
+        return content -> isWelcome(content, () -> {
+            if (worth.isEmpty()) {
+                worth.putAll(worth(contents.stream().map(Content.File::digest).toList()));
             }
-            boolean isWorthMore = content.sizeBytes() < last.bounds().bytesMax()
-                    && worth.getOrDefault(content.digest(), Worth.NONE) > last.leastWorth();
-            if (isWorthMore || with.isFarWithin(last.bounds())) {
-                welcome.add(content);
-                last = new Last(with, last.bounds(), last.room(), last.leastWorth());
-            }
+            return worth.getOrDefault(content.digest(), Worth.NONE);
+        });
+    }
+
+    private synchronized boolean isWelcome(Content.File content, LongSupplier worth) {
+        Use with = last.use().with(OldContent.diskBytes(content.sizeBytes()));
+        boolean isWelcome = with.isFarWithin(last.bounds())
+                || (content.sizeBytes() < last.bounds().bytesMax() && worth.getAsLong() > last.leastWorth());
+        if (isWelcome) {
+            last = new Last(with, last.bounds(), last.room(), last.leastWorth());
         }
-        return welcome;
+        return isWelcome;
     }
 }

@@ -13,7 +13,8 @@ public record Checks(
         FolderComparison folders,
         DeepVerify deepVerify,
         CatalogComparison comparison,
-        EditTrace trace) {
+        EditTrace trace,
+        HolderSurvey holders) {
     static final String PREFIX = "verify.";
 
     /// Answers a call of another node whose method begins with [#PREFIX].

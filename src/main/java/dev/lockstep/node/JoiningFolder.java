@@ -17,14 +17,12 @@ record JoiningFolder(NodeHome home, JoinTerms terms, CatchUp catchUp, FolderRepl
     public boolean hasPlacedAll() {
         boolean isCaughtUp = catchUp.isDone();
         ReplicaStatus status = replica.status().join();
-        boolean isListed = !status.unplaceable().isEmpty()
-                && status.toPlace() <= status.unplaceable().size();
         boolean areOwnFilesDone = terms.precedence() == Precedence.LOG
                 || status.pending() <= status.unreadable().size();
         return isCaughtUp
                 && status.isFirstScanDone()
                 && areOwnFilesDone
-                && (isListed || status.placedIndex() >= catchUp.logIndex());
+                && replica.hasPlaced(catchUp.logIndex()).join();
     }
 
     @Override

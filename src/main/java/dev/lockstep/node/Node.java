@@ -29,6 +29,8 @@ import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.history.Deposit;
 import dev.lockstep.history.HistoryKeeper;
 import dev.lockstep.history.LogProgress;
+import dev.lockstep.history.Redundancy;
+import dev.lockstep.history.StagedSweep;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
@@ -193,7 +195,6 @@ public final class Node implements AutoCloseable {
                 peer -> port.streams().open(questions.target(peer)),
                 contents));
         transfer.shareWith(() -> members.readers().stream().map(Member::node).toList());
-        port.serve(Transfer.PREFIX, (caller, method, request) -> transfer.serve(method, request));
         port.streams().serve(transfer::serve);
         ExecutorService workers = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("read-", 0).factory());
@@ -244,16 +245,17 @@ public final class Node implements AutoCloseable {
                 config.node(), withWitness::voters, questions::others, questions::call, contents, transfer);
         this.requests = Requests.of(storage, consensus, members, transfer, search, replica, progress);
         HistoryKeeper historyKeeper = new HistoryKeeper(
-                config.node(),
-                questions::voters,
-                catalog,
+                new Redundancy.Sources(
+                        config.node(), questions::voters, catalog, contents, search, replica, System::nanoTime),
                 progress,
-                contents,
-                search,
-                replica,
                 config.retention(),
                 InstantSource.system(),
                 runningTime::since);
+        HolderSurvey survey = new HolderSurvey(config.node(), questions::call, search, historyKeeper);
+        port.serve(
+                Transfer.PREFIX,
+                (_, method, request) ->
+                        method.equals(HolderSurvey.WITHOUT) ? survey.serve(request) : transfer.serve(method, request));
         OwnChecks ownChecks = new OwnChecks(
                 config.checkEvery(),
                 config.state(),
@@ -267,7 +269,7 @@ public final class Node implements AutoCloseable {
                 () -> !transfer.receiving().isEmpty());
         UndoneKeeper undone = UndoneKeeper.of(config, storage.undone(), runningTime, search);
         CatchUp catchUp = new CatchUp(consensus, replica::handledIndex, replica::caughtUp);
-        this.checks = new Checks(barrier, folders, deepVerify, comparison, trace);
+        this.checks = new Checks(barrier, folders, deepVerify, comparison, trace, survey);
         this.sources = new StatusSources(
                 config,
                 startedMillis,
@@ -282,6 +284,7 @@ public final class Node implements AutoCloseable {
                 undone,
                 historyKeeper,
                 ownChecks,
+                isWitness,
                 isWitness ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder()));
         sources.noLeases().ifPresent(why -> tell.accept("warning: " + why));
         port.serve(Checks.PREFIX, (caller, method, request) -> checks.serve(method, request));
@@ -300,6 +303,8 @@ public final class Node implements AutoCloseable {
             every("equal-copies", CopyRemoval.REVIEW_EVERY, copyRemoval::review);
             contents.makesRoom(historyKeeper.roomMaker());
             paced("history", historyKeeper::round);
+            StagedSweep sweep = new StagedSweep(contents, search, replica, members::proposers, consensus::readIndex);
+            every("staged", StagedSweep.ROUND, sweep::tryRound);
             paced("undone", undone::round);
             open.add(ownChecks).start(failed);
         }
@@ -465,6 +470,10 @@ public final class Node implements AutoCloseable {
     /// The node's private directory.
     public Path state() {
         return config.state();
+    }
+
+    public List<StateUse> stateUse() throws IOException {
+        return StateUse.of(config.state(), config.folder());
     }
 
     /// The address at which peers reach this node.

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param placedIndex     every commit up to this log index has been placed in the folder
 /// @param pending         number of changes in this folder that are not committed yet
 /// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
+/// @param noRoom          files that are not committed because they do not fit on a majority
 /// @param ownersUnset     users and groups that should own entries but cannot be set, in one line; else empty
 /// @param loosePlaces     places of this folder that are not replicated
 /// @param noLeases        why the node cannot find out that programs have files open, and the remedy; else null
@@ -52,6 +53,7 @@ public record NodeStatus(
         int toPlace,
         long placedEntries,
         List<PathProblem> unplaceable,
+        List<PathProblem> noRoom,
         List<PathProblem> unreadable,
         List<PathProblem> unsupported,
         String ownersUnset,
@@ -72,6 +74,7 @@ public record NodeStatus(
         long diskBytes,
         long freeBytes,
         long historyBytes,
+        HolderStatus holders,
         UndoneStatus undone,
         long pid,
         List<Incoming> receiving,
@@ -80,6 +83,7 @@ public record NodeStatus(
     public NodeStatus {
         pendingPaths = List.copyOf(pendingPaths);
         unplaceable = List.copyOf(unplaceable);
+        noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);
         unsupported = List.copyOf(unsupported);
         loosePlaces = List.copyOf(loosePlaces);

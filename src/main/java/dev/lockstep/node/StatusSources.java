@@ -44,6 +44,7 @@ record StatusSources(
         UndoneKeeper undone,
         HistoryKeeper historyKeeper,
         OwnChecks ownChecks,
+        boolean isWitness,
         Optional<String> noLeases) {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
@@ -76,6 +77,7 @@ record StatusSources(
                 folder.toPlace(),
                 folder.placedEntries(),
                 PathProblem.of(folder.unplaceable()),
+                PathProblem.of(folder.noRoom()),
                 PathProblem.of(folder.unreadable()),
                 ignoreCheck.after(PathProblem.of(folder.unsupported())),
                 folder.ownersUnset(),
@@ -96,6 +98,7 @@ record StatusSources(
                 diskBytes(FileStore::getTotalSpace),
                 diskBytes(FileStore::getUsableSpace),
                 historyKeeper.bytes(),
+                isWitness ? HolderStatus.OF_WITNESS : HolderStatus.of(historyKeeper.holders()),
                 undone.status(),
                 ProcessHandle.current().pid(),
                 transfer.receiving().stream().map(NodeStatus.Incoming::of).toList(),

@@ -55,7 +55,8 @@ record Storage(
         Catalog catalog = open.add(stores.catalog());
         FolderIndex index = open.add(new FolderIndex(open.add(stores.index(folder))));
         directory.requireCounted(index.entries() > 0 || lastRun.syncedIndex() > 0);
-        ContentStore contents = new ContentStore(place.root(), place.staged(), place.historic(), folder, index);
+        ContentStore contents =
+                new ContentStore(place.root(), place.staged(), place.historic(), folder, index, InstantSource.system());
         contents.files().removeParts();
         if (lastRun.powerLoss().isPresent()) {
             contents.files().removeTorn(lastRun.durableNanos());

@@ -83,6 +83,22 @@ record ClusterFacts(
         return Math.max(0, answeringVoters() - majority());
     }
 
+    /// The number of contents, current and old, that fewer than a majority of the servers hold.
+    long tooFewHolders() {
+        return those(member -> member.votes() && member.isAnswering()).stream()
+                .mapToLong(member -> member.report().getFewHolders())
+                .sum();
+    }
+
+    /// Whether every server has counted, and found no content with too few holders.
+    boolean areAllHeld() {
+        return tooFewHolders() == 0
+                && those(member -> member.votes()
+                                && member.isAnswering()
+                                && member.report().getIsCountingHolders())
+                        .isEmpty();
+    }
+
     /// Whether this member is in contact with a leader that has a majority.
     boolean hasQuorum() {
         return members.stream()

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param node      that answered the request
 /// @param now       milliseconds since 1970
 /// @param bytes     total size of all files
+/// @param tooFewHolders contents, current and old, that fewer than a majority of the servers hold
 /// @param committed highest commit index that any member reports
 public record ClusterView(
         String node,
@@ -20,6 +21,7 @@ public record ClusterView(
         long entries,
         long bytes,
         long conflicts,
+        long tooFewHolders,
         long committed,
         Verdict verdict,
         List<LargeTransfer> transfers,
@@ -82,6 +84,7 @@ public record ClusterView(
                 facts.entries(),
                 facts.fileBytes(),
                 facts.conflicts(),
+                facts.tooFewHolders(),
                 facts.committed(),
                 Verdict.of(facts),
                 LargeTransfer.of(facts),

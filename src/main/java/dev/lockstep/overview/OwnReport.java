@@ -50,6 +50,15 @@ final class OwnReport {
                         refused.stream().anyMatch(problem -> problem.reason().contains(Errno.NO_SPACE.text())))
                 .setDeletionsHalted(Objects.requireNonNullElse(status.deletionsHalted(), ""))
                 .setLoosePlaces(status.loosePlaces().size())
+                .setFewHolders(status.holders().tooFew())
+                .setAreFewHoldersLasting(status.holders().isLasting())
+                .setIsCountingHolders(status.holders().isCounting())
+                .setNoHolders(status.holders().none())
+                .setNoRoom(status.noRoom().size())
+                .setNoRoomReason(
+                        status.noRoom().isEmpty()
+                                ? ""
+                                : status.noRoom().getFirst().reason())
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())

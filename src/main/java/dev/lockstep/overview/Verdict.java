@@ -28,7 +28,6 @@ public record Verdict(
         @Nullable Long done,
         @Nullable Long total,
         List<String> also) {
-    private static final String CAN_WAIT = "This can wait until morning.";
     private static final String RESUME = "lockstep resume --deletions";
     private static final String RESTART = "systemctl restart lockstep";
     private static final long RESTART_MILLIS = 10_000;
@@ -76,11 +75,12 @@ public record Verdict(
         } else {
             silent(facts, found);
         }
-        facts.those(MemberFacts::isFull).forEach(member -> found.add(full(member)));
-        facts.those(MemberFacts::isNearlyFull).forEach(member -> found.add(nearlyFull(member, facts)));
+        found.addAll(StorageFindings.of(facts));
         facts.those(MemberFacts::hasLoosePlace).forEach(member -> found.add(loose(member, facts)));
         facts.those(MemberFacts::isHalted).forEach(member -> found.add(halted(member, facts)));
-        facts.those(MemberFacts::isRefused).forEach(member -> found.add(refused(member)));
+        facts.those(member -> member.isRefused()
+                        && member.report().getRefused() > member.report().getNoHolders())
+                .forEach(member -> found.add(refused(member)));
         facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
         working(facts, found);
         found.add(calm(facts));
@@ -107,33 +107,6 @@ public record Verdict(
                 ? Words.count(all, "reader") + (all == 1 ? " receives" : " receive") + " the folder."
                 : answering + " of " + Words.count(all, "reader") + (answering == 1 ? " answers" : " answer")
                         + "; the others catch up when they are back.";
-    }
-
-    /// Collects the parts of a verdict.
-    private static final class Finding {
-        private final String kind;
-        private final Tone tone;
-        private final String title;
-        private final String text;
-        private final List<Advice> steps = new ArrayList<>();
-        private @Nullable String when;
-        private @Nullable String node;
-        private @Nullable Long since;
-        private @Nullable String warning;
-        private @Nullable Long done;
-        private @Nullable Long total;
-
-        Finding(String kind, Tone tone, String title, String text) {
-            this.kind = kind;
-            this.tone = tone;
-            this.title = title;
-            this.text = text;
-            this.when = tone == Tone.LATER ? CAN_WAIT : null;
-        }
-
-        Verdict verdict(List<String> also) {
-            return new Verdict(kind, tone.text(), node, since, title, when, text, steps, warning, done, total, also);
-        }
     }
 
     // --- members that do not answer ---
@@ -200,7 +173,9 @@ public record Verdict(
                 silentMillis < RESTART_MILLIS ? Tone.BUSY : Tone.LATER,
                 names + (isOne ? " has" : " have") + " not answered for " + Words.duration(silentMillis) + ".",
                 others
-                        + (facts.spare() == 0 ? ". " : ", and " + Words.number(facts.spare()) + " more may fail. ")
+                        + (facts.spare() == 0 || !facts.areAllHeld()
+                                ? ". "
+                                : ", and " + Words.number(facts.spare()) + " more may fail. ")
                         + names
                         + (isOne
                                 ? " brings itself up to date when it is back."
@@ -210,7 +185,7 @@ public record Verdict(
         if (draft.tone == Tone.LATER) {
             draft.when = facts.spare() == 0
                     ? "No other node may fail until " + (isOne ? names + " is" : "they are") + " back."
-                    : CAN_WAIT;
+                    : Finding.CAN_WAIT;
             draft.steps.add(
                     start("See whether the machine runs and is connected. If it is, start Lockstep there", first));
             draft.steps.add(new Advice("If its disk is lost, give it a new one.", null, "nodes/" + first.node()));
@@ -225,34 +200,6 @@ public record Verdict(
     }
 
     // --- members that need help ---
-
-    private static Finding full(MemberFacts member) {
-        Wire.NodeReport report = member.report();
-        Finding draft = new Finding(
-                "full",
-                Tone.LATER,
-                "The disk of " + member.node() + " is full.",
-                MemberCondition.entries(report.getToPlace())
-                        + " cannot be placed there. The other nodes have them, and " + member.node()
-                        + " still takes part in every decision.");
-        draft.node = member.node();
-        draft.steps.add(Advice.of("Free some room on " + member.node() + ". It goes on by itself within seconds."));
-        return draft;
-    }
-
-    private static Finding nearlyFull(MemberFacts member, ClusterFacts facts) {
-        Finding draft = new Finding(
-                "full",
-                Tone.LATER,
-                "The disk of " + member.node() + " is nearly full.",
-                Words.bytes(member.report().getFreeBytes())
-                        + (facts.isWitness(member)
-                                ? " are free. While a server is away, large files that do not fit there wait."
-                                : " are free, and old versions have given way already. Soon new files cannot be placed there."));
-        draft.node = member.node();
-        draft.steps.add(Advice.of("Free some room on " + member.node() + ", or give it a larger disk."));
-        return draft;
-    }
 
     private static Finding loose(MemberFacts member, ClusterFacts facts) {
         Finding draft = new Finding(
@@ -436,8 +383,8 @@ public record Verdict(
                     Tone.OK,
                     (voters - 1) + " servers and a witness"
                             + (facts.isSameEverywhere() ? " are in step." : sameness(facts)),
-                    MemberCondition.entries(facts.entries()) + ", " + Words.bytes(facts.fileBytes()) + ". Any "
-                            + Words.number(facts.spare()) + " of them may fail without a change being held up.");
+                    MemberCondition.entries(facts.entries()) + ", " + Words.bytes(facts.fileBytes()) + ". "
+                            + mayFail(facts, " of them"));
         }
         String all = voters == 1 ? facts.node() : voters == 2 ? "Both nodes" : "All " + voters + " nodes";
         if (facts.entries() == 0 && facts.isSameEverywhere()) {
@@ -474,11 +421,13 @@ public record Verdict(
         }
         int spare = facts.spare();
         return new Finding(
-                "well",
-                Tone.OK,
-                all + sameness(facts),
-                size + "Any " + Words.number(spare) + (spare == 1 ? " node" : " nodes")
-                        + " may fail without a change being held up.");
+                "well", Tone.OK, all + sameness(facts), size + mayFail(facts, spare == 1 ? " node" : " nodes"));
+    }
+
+    private static String mayFail(ClusterFacts facts, String nodes) {
+        return facts.areAllHeld()
+                ? "Any " + Words.number(facts.spare()) + nodes + " may fail without a change being held up."
+                : "The servers are checking that a majority holds every version.";
     }
 
     private static String sameness(ClusterFacts facts) {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// The steps that make the folder match the catalog, ordered so that each name is free when a step needs it.
@@ -185,14 +186,21 @@ final class Arrangement {
     }
 
     /// Whether a directory above is about to be exchanged with another one. It keeps its files until then, except for
-    /// one whose name another entry needs: the exchange waits for that entry.
+    /// those in the way of a new entry: the exchange waits for that entry.
     private boolean isInClaimed(Item item) {
         return trees.entryAt(item.spot()) == null
-                && claimedDirectories.computeIfAbsent(
-                        item.spot().directory(),
-                        _ -> trees.above(item.spot()).stream()
-                                .map(trees.disk()::item)
-                                .anyMatch(one -> one != null && isClaimed(one.spot())));
+                && claimedDirectories.computeIfAbsent(item.spot().directory(), _ -> {
+                    List<Item> above = trees.above(item.spot()).stream()
+                            .map(trees.disk()::item)
+                            .filter(Objects::nonNull)
+                            .toList();
+                    return above.stream().anyMatch(one -> isClaimed(one.spot()))
+                            && above.stream().noneMatch(this::isInTheWay);
+                });
+    }
+
+    private boolean isInTheWay(Item directory) {
+        return isDeleted(directory) && trees.entryAt(directory.spot()) != null && !isClaimed(directory.spot());
     }
 
     /// @param beside has the contested name

@@ -182,13 +182,18 @@ final class Backlog {
 
     /// The contents of all entries that are still to be placed.
     Set<Digest> contentsToPlace() {
+        return filesToPlace().keySet();
+    }
+
+    /// The same contents, each with one of its entries.
+    Map<Digest, Entry> filesToPlace() {
         List<EntryId> entries = new ArrayList<>(dirty.entries());
         return catalog.read(view -> {
-            Set<Digest> lacking = new HashSet<>();
+            Map<Digest, Entry> lacking = new HashMap<>();
             for (EntryId id : entries) {
                 Entry entry = view.entry(id);
                 if (entry != null && entry.content() instanceof Content.File file) {
-                    lacking.add(file.digest());
+                    lacking.put(file.digest(), entry);
                 }
             }
             return lacking;

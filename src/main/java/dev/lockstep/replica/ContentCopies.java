@@ -4,14 +4,24 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.transfer.NoMajority;
 import dev.lockstep.transfer.PeerContents;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the contents of large files to a majority. Only then are their changes proposed. Owned by the control loop.
@@ -20,17 +30,30 @@ final class ContentCopies {
     /// for answers that peers count as silent.
     static final int UNDER_WAY_MAX = 256;
 
+    /// After so long without a proposal, the copies of a content are given up: the file has probably changed again.
+    private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /// A file that still exists is tried again within this time.
+    private static final long RETRIED_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final PeerContents peers;
+    private final LongSupplier clock;
     private final ContentStore contents;
     private final Executor loop;
     private final Ended ended;
 
     private final Set<Digest> copying = new HashSet<>();
-    private final Set<Digest> copied = new HashSet<>();
+    /// With the time of the copy, the oldest first.
+    private final Map<Digest, Long> copied = new LinkedHashMap<>();
+    /// Files that do not fit on a majority.
+    private final Map<RelativePath, Refusal> refused = new HashMap<>();
+
     private final Deque<Copy> waiting = new ArrayDeque<>();
     private int underWay;
 
     private record Copy(Content.File content, IndexRecord file, RelativePath path) {}
+
+    private record Refusal(Digest content, String reason, long atNanos) {}
 
     @FunctionalInterface
     interface Ended {
@@ -39,7 +62,8 @@ final class ContentCopies {
     }
 
     /// @param ended called on the control loop after each copy
-    ContentCopies(PeerContents peers, ContentStore contents, Executor loop, Ended ended) {
+    ContentCopies(PeerContents peers, ContentStore contents, Executor loop, LongSupplier clock, Ended ended) {
+        this.clock = clock;
         this.peers = peers;
         this.contents = contents;
         this.loop = loop;
@@ -52,7 +76,7 @@ final class ContentCopies {
     }
 
     boolean isCopied(Content.File content) {
-        return copied.contains(content.digest());
+        return copied.containsKey(content.digest());
     }
 
     /// Does nothing if the content is being copied already, also from another file.
@@ -77,10 +101,51 @@ final class ContentCopies {
         underWay--;
         copying.remove(copy.content().digest());
         if (failure == null) {
-            copied.add(copy.content().digest());
+            copied.put(copy.content().digest(), clock.getAsLong());
+        } else {
+            contents.inFolder().withdraw(copy.content().digest());
         }
+        NoMajority.lackOfRoom(failure)
+                .ifPresentOrElse(
+                        why -> refused.put(
+                                copy.path(), new Refusal(copy.content().digest(), why, clock.getAsLong())),
+                        () -> refused.remove(copy.path()));
         ended.accept(copy.file(), copy.path(), failure);
         copyNext();
+    }
+
+    /// Gives up the copies that no proposal has used in time, so that the nodes can remove them.
+    ///
+    /// @param proposed the contents of all undecided changes
+    void expire(Supplier<Set<Digest>> proposed) {
+        long nowNanos = clock.getAsLong();
+        refused.values().removeIf(one -> !isRecent(one, nowNanos));
+        List<Digest> due = copied.entrySet().stream()
+                .takeWhile(one -> nowNanos - one.getValue() > UNUSED_NANOS)
+                .map(Map.Entry::getKey)
+                .toList();
+        Set<Digest> used = due.isEmpty() ? Set.of() : proposed.get();
+        for (Digest content : due) {
+            copied.remove(content);
+            if (used.contains(content)) {
+                copied.put(content, nowNanos);
+            } else {
+                contents.inFolder().withdraw(content);
+            }
+        }
+    }
+
+    private boolean isRecent(Refusal one, long nowNanos) {
+        return copying.contains(one.content()) || nowNanos - one.atNanos() < RETRIED_NANOS;
+    }
+
+    /// Some files that do not fit on a majority, in the order of their paths.
+    List<Problem> lackingRoom(int limit) {
+        return refused.entrySet().stream()
+                .map(one -> new Problem(one.getKey(), one.getValue().reason()))
+                .sorted(Comparator.comparing(Problem::path))
+                .limit(limit)
+                .toList();
     }
 
     /// The change is decided.

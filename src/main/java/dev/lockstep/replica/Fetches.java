@@ -1,9 +1,8 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.Room;
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.Staging;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.materialize.StepResult;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +33,8 @@ final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 4096;
     private static final int SMALL_BYTES_MAX = 4 << 20;
+    private static final String NOBODY =
+            "no server has its bytes; save it again, restore an older version, or delete it";
     private static final Logger log = LoggerFactory.getLogger(Fetches.class);
 
     private final ContentStore contents;
@@ -45,6 +47,7 @@ final class Fetches {
     private final Deque<Content.File> alone = new ArrayDeque<>();
     /// Subjects whose contents are being copied to another disk.
     private final Set<Object> copying = new HashSet<>();
+    private Set<Digest> heldByNobody = Set.of();
     private int aloneUnderWay;
     private long smallBytes;
     private long handledIndex;
@@ -142,23 +145,24 @@ final class Fetches {
             var _ = peers.fetch(content, Optional.of(wanted.path()))
                     .whenComplete((_, failure) -> background.loop().execute(() -> {
                         aloneUnderWay--;
-                        if (failure != null && !fits(content)) {
-                            wanted.subjects()
-                                    .forEach(one -> attempts.explain(one, wanted.path(), Errno.NO_SPACE.text()));
-                        }
+                        reason(content, failure)
+                                .ifPresent(why ->
+                                        wanted.subjects().forEach(one -> attempts.explain(one, wanted.path(), why)));
                         ended(content, failure == null);
                         start(handledIndex);
                     }));
         }
     }
 
-    private boolean fits(Content.File content) {
-        try {
-            Room room = contents.room();
-            return room.bytes() >= content.sizeBytes() && room.files() > 0;
-        } catch (IOException unknown) {
-            return true;
-        }
+    void heldByNobody(Set<Digest> gone) {
+        heldByNobody = Set.copyOf(gone);
+    }
+
+    /// Why a fetch has failed, if it will not succeed without a person.
+    private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
+        return failure != null && heldByNobody.contains(content.digest())
+                ? Optional.of(NOBODY)
+                : LackOfRoom.reason(failure);
     }
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {

@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /// Holds back all work on the folder until the catalog has the commits of the last run, and then begins it. Owned by
@@ -9,6 +11,7 @@ final class FirstTurn {
     private static final long LOG_FIRST_NANOS_MAX = 10_000_000_000L;
 
     private final LongConsumer begin;
+    private final List<Runnable> waiting = new ArrayList<>();
     private long atNanos = TurnTaker.NEVER;
     private boolean hasBegun;
     private boolean isCaughtUp;
@@ -33,6 +36,15 @@ final class FirstTurn {
         return isCaughtUp;
     }
 
+    /// Runs a task now, or as soon as the work has begun and the first scan is queued.
+    void afterBegin(Runnable task) {
+        if (hasBegun) {
+            task.run();
+        } else {
+            waiting.add(task);
+        }
+    }
+
     /// Begins if it is time.
     ///
     /// @return nanoseconds to wait; 0 once the work has begun
@@ -43,6 +55,8 @@ final class FirstTurn {
         if (!hasBegun) {
             hasBegun = true;
             begin.accept(nowNanos);
+            waiting.forEach(Runnable::run);
+            waiting.clear();
         }
         return 0;
     }

@@ -13,6 +13,7 @@ import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.OperationId;
@@ -37,8 +38,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Proposes changes, and writes their outcomes to the folder index. Owned by the control loop.
@@ -109,7 +113,7 @@ final class OpenProposals implements TurnTaker {
         this.precedences = precedences;
         this.backlog = backlog;
         this.records = new Outcomes(catalog, index, observation, backlog);
-        this.copies = new ContentCopies(parts.peers(), contents, loop, this::wasCopied);
+        this.copies = new ContentCopies(parts.peers(), contents, loop, parts.clock(), this::wasCopied);
         this.proposer = new Proposer(
                 parts.node(),
                 parts.incarnation(),
@@ -251,6 +255,20 @@ final class OpenProposals implements TurnTaker {
             small.clear();
         }
         proposer.step(nowNanos);
+        copies.expire(this::undecidedContents);
+    }
+
+    private Set<Digest> undecidedContents() {
+        return Stream.concat(ready.stream(), sent.values().stream().map(Sent::changes))
+                .flatMap(List::stream)
+                .map(OpenProposals::changedFile)
+                .filter(Objects::nonNull)
+                .map(Content.File::digest)
+                .collect(Collectors.toSet());
+    }
+
+    ContentCopies copies() {
+        return copies;
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param toPlace         entries whose current revision is not in the folder
 /// @param placedEntries   steps done since the start
 /// @param unplaceable     entries that could not be placed
+/// @param noRoom          files that are not committed because they do not fit on a majority
 /// @param unreadable      paths that could not be read
 /// @param unsupported     paths that are never replicated
 /// @param ownersUnset     users and groups that this node could not set, for people; empty if there are none
@@ -30,6 +31,7 @@ public record ReplicaStatus(
         int toPlace,
         long placedEntries,
         List<Problem> unplaceable,
+        List<Problem> noRoom,
         List<Problem> unreadable,
         List<Problem> unsupported,
         String ownersUnset,
@@ -40,6 +42,7 @@ public record ReplicaStatus(
     public ReplicaStatus {
         pendingPaths = List.copyOf(pendingPaths);
         unplaceable = List.copyOf(unplaceable);
+        noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);
         unsupported = List.copyOf(unsupported);
     }

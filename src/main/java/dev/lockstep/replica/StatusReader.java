@@ -32,6 +32,7 @@ record StatusReader(
                 backlog.toPlace(),
                 steps.done(),
                 steps.unplaceable(PROBLEMS_SHOWN),
+                scanning.proposals().copies().lackingRoom(PROBLEMS_SHOWN),
                 scans.unreadable().some(PROBLEMS_SHOWN),
                 scans.unsupported().some(PROBLEMS_SHOWN),
                 owners.unset(),

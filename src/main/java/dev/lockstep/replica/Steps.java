@@ -8,6 +8,7 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Materializer;
 import dev.lockstep.materialize.StepResult;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Problem;
@@ -308,6 +309,10 @@ final class Steps implements TurnTaker {
         attempts.continuePass();
         fetches.start(backlog.handledIndex());
         return fetches.isFull();
+    }
+
+    void heldByNobody(Set<Digest> gone) {
+        fetches.heldByNobody(gone);
     }
 
     void endPass() {

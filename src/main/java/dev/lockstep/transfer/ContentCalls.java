@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /// Answers the calls of peers for contents. Thread-safe.
 final class ContentCalls {
@@ -36,6 +37,7 @@ final class ContentCalls {
     private final ContentStore store;
     private final Turns turns;
     private final Fetcher fetcher;
+    private final Predicate<Digest> isClaimed;
     private final Map<Wire.Cut, CompletableFuture<Bytes>> cuts = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Wire.Cut, CompletableFuture<Bytes>> eldest) {
@@ -49,7 +51,8 @@ final class ContentCalls {
         CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources);
     }
 
-    ContentCalls(ContentStore store, Turns turns, Fetcher fetcher) {
+    ContentCalls(ContentStore store, Turns turns, Fetcher fetcher, Predicate<Digest> isClaimed) {
+        this.isClaimed = isClaimed;
         this.store = store;
         this.turns = turns;
         this.fetcher = fetcher;
@@ -61,7 +64,9 @@ final class ContentCalls {
             case Transfer.FETCH -> serveFetch(Messages.decode(Wire.Fetch.parser(), request));
             case Transfer.CUT -> serveCut(Messages.decode(Wire.Cut.parser(), request));
             case Transfer.STAGE -> serveStage(Messages.decode(Wire.Stage.parser(), request));
-            case Transfer.HAS -> serveHas(Messages.decode(Wire.Has.parser(), request));
+            case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
+            case Transfer.CLAIMS -> answerEach(Messages.decode(Wire.Has.parser(), request), isClaimed::test);
+            case Transfer.DATA -> serveData(new Digest(request));
             case Transfer.STREAMS -> TAKES_PARCELS;
             case Turns.TURN -> turns.grant(new Digest(request));
             case Transfer.TOGETHER -> serveTogether(Messages.decode(Wire.Has.parser(), request));
@@ -112,13 +117,27 @@ final class ContentCalls {
         }
     }
 
-    private Bytes serveHas(Wire.Has asked) throws IOException {
+    private Bytes serveData(Digest digest) throws IOException {
+        try (OpenContent content = store.openToCompare(digest)) {
+            if (content == null) {
+                throw new IOException("content is not here");
+            }
+            return Bytes.utf8(Long.toString(content.dataBytes()));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Question {
+        boolean isSo(Digest content) throws IOException;
+    }
+
+    private static Bytes answerEach(Wire.Has asked, Question question) throws IOException {
         if (asked.getDigestsCount() > Transfer.HAS_MAX) {
             throw new IOException("too many contents asked for at once");
         }
         Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
         for (ByteString digest : asked.getDigestsList()) {
-            answer.addIsHere(store.has(new Digest(Messages.copy(digest))));
+            answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
         }
         return Messages.encode(answer.build());
     }

@@ -3,19 +3,14 @@ package dev.lockstep.transfer;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
-import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.wire.Messages;
-import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -27,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds contents on any node of the cluster. Calls block; use virtual threads.
 public final class ContentSearch {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     /// Readers may be off for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
 
@@ -96,14 +90,44 @@ public final class ContentSearch {
     /// Asks all voters which of the contents they hold.
     ///
     /// @param contents any number; many are split over several calls
-    public Holders holders(Collection<Digest> contents) throws IOException {
-        List<Digest> asked = contents.stream().distinct().toList();
-        Map<Digest, SortedSet<NodeId>> holders = new HashMap<>();
-        SortedSet<NodeId> unreached = new TreeSet<>();
-        for (int from = 0; from < asked.size(); from += Transfer.HAS_MAX) {
-            ask(asked.subList(from, Math.min(asked.size(), from + Transfer.HAS_MAX)), holders, unreached);
-        }
-        return new Holders(holders, unreached);
+    public Holders holders(Collection<Digest> contents) {
+        List<NodeId> voting = voters.get();
+        Set<NodeId> asked = new TreeSet<>(voting);
+        undoers.stream()
+                .filter(node -> node.equals(self) || others.get().contains(node))
+                .forEach(asked::add);
+        return questions()
+                .ask(
+                        Transfer.HAS,
+                        contents,
+                        asked,
+                        node -> voting.contains(node) ? ContentQuestions.TIMEOUT : READER_TIMEOUT);
+    }
+
+    /// Asks nodes which of the contents they are about to propose. Older builds count as unreached.
+    public Holders claimants(Collection<Digest> contents, Collection<NodeId> nodes) {
+        return questions().ask(Transfer.CLAIMS, contents, nodes, _ -> ContentQuestions.TIMEOUT);
+    }
+
+    public boolean isVoter(NodeId node) {
+        return voters.get().contains(node);
+    }
+
+    /// Those of the nodes that answer now.
+    public Set<NodeId> answering(Collection<NodeId> nodes) {
+        return questions().answering(nodes);
+    }
+
+    private ContentQuestions questions() {
+        return new ContentQuestions((node, method, request, timeout) -> {
+            try {
+                return node.equals(self)
+                        ? CompletableFuture.completedFuture(transfer.serve(method, request))
+                        : link.call(node, method, request, timeout);
+            } catch (IOException unreadable) {
+                return CompletableFuture.failedFuture(unreadable);
+            }
+        });
     }
 
     /// A reader that does not answer leaves open only whether its own undone versions are gone.
@@ -111,38 +135,6 @@ public final class ContentSearch {
         SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
         unreached.retainAll(voters.get());
         return new Holders(holders.byContent(), unreached);
-    }
-
-    private void ask(List<Digest> asked, Map<Digest, SortedSet<NodeId>> holders, SortedSet<NodeId> unreached)
-            throws IOException {
-        Bytes request = Transfer.some(asked);
-        Map<NodeId, CompletableFuture<Bytes>> answers = new HashMap<>();
-        List<NodeId> voting = voters.get();
-        Set<NodeId> peers = new TreeSet<>(voting);
-        undoers.stream()
-                .filter(node -> node.equals(self) || others.get().contains(node))
-                .forEach(peers::add);
-        for (NodeId peer : peers) {
-            answers.put(
-                    peer,
-                    peer.equals(self)
-                            ? CompletableFuture.completedFuture(transfer.serve(Transfer.HAS, request))
-                            : link.call(
-                                    peer, Transfer.HAS, request, voting.contains(peer) ? ASK_TIMEOUT : READER_TIMEOUT));
-        }
-        answers.forEach((peer, answer) -> {
-            try {
-                Wire.HasAnswer has = Messages.decode(Wire.HasAnswer.parser(), Transfer.await(answer, ASK_TIMEOUT));
-                for (int i = 0; i < Math.min(has.getIsHereCount(), asked.size()); i++) {
-                    if (has.getIsHere(i)) {
-                        holders.computeIfAbsent(asked.get(i), digest -> new TreeSet<>())
-                                .add(peer);
-                    }
-                }
-            } catch (IOException unreachable) {
-                unreached.add(peer);
-            }
-        });
     }
 
     /// Opens a verified copy of a content, from this node or from another one.
@@ -207,7 +199,7 @@ public final class ContentSearch {
 
     private @Nullable OpenContent receive(Content.File content, NodeId holder) throws IOException {
         receiving.acquireUninterruptibly();
-        try (Receiver receiver = store.receiveUnnamed(content)) {
+        try (Receiver receiver = store.receive(content, transfer.dataSize(content, holder))) {
             transfer.pull(content, holder, receiver);
             return receiver.finishUnnamed();
         } catch (IOException failed) {
@@ -230,7 +222,7 @@ public final class ContentSearch {
     /// @return whether the history now holds the content durably
     public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
         for (NodeId holder : holders) {
-            try (Receiver receiver = store.receiveHistory(content)) {
+            try (Receiver receiver = store.receiveHistory(content, transfer.dataSize(content, holder))) {
                 transfer.pull(content, holder, receiver);
                 receiver.finish();
                 return true;

@@ -1,7 +1,9 @@
 package dev.lockstep.transfer;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,7 @@ final class Majority {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
     /// Further answers, each requested only if those that are expected do not suffice.
     private final Deque<Runnable> reserve = new ArrayDeque<>();
+    private final List<String> reasons = new ArrayList<>();
     private int holders;
     private int expected;
 
@@ -24,19 +27,22 @@ final class Majority {
 
     /// @return completes once a majority holds the content; fails if too few voters can
     CompletableFuture<Void> reached() {
-        decide(null);
+        decide();
         return reached;
     }
 
     /// Call once for each expected answer.
     ///
-    /// @param failure the reason, if it is known why a voter does not hold the content
-    void answered(boolean isHolder, @Nullable Throwable failure) {
+    /// @param reason why a voter does not hold the content, if a person can change that
+    void answered(boolean isHolder, @Nullable String reason) {
         synchronized (this) {
             expected--;
             holders += isHolder ? 1 : 0;
+            if (reason != null) {
+                reasons.add(reason);
+            }
         }
-        decide(failure);
+        decide();
     }
 
     /// Instead of an answer: nobody knows when it comes.
@@ -47,7 +53,7 @@ final class Majority {
             expected--;
             reserve.addLast(request);
         }
-        decide(null);
+        decide();
     }
 
     /// @param request leads to a call of [#answered]
@@ -55,10 +61,10 @@ final class Majority {
         synchronized (this) {
             reserve.addFirst(request);
         }
-        decide(null);
+        decide();
     }
 
-    private void decide(@Nullable Throwable failure) {
+    private void decide() {
         Runnable next;
         synchronized (this) {
             if (holders >= needed) {
@@ -68,13 +74,12 @@ final class Majority {
             if (next != null) {
                 expected++;
             } else if (expected == 0) {
-                reached.completeExceptionally(new IllegalStateException(
-                        "content stands on " + holders + " of " + voters + " nodes only", failure));
+                reached.completeExceptionally(new NoMajority(holders, voters, reasons));
             }
         }
         if (next != null) {
             next.run();
-            decide(failure);
+            decide();
         }
     }
 }

@@ -220,9 +220,11 @@ final class ParcelIntake {
                     return;
                 }
                 receiver = isDurable ? null : store.receiveOwn(content);
-                isLacking = !isDurable && receiver == null && !isRevisionHere();
                 if (receiver != null) {
                     verify();
+                } else if (!isDurable && !isRevisionHere()) {
+                    receiver = store.receive(content);
+                    isLacking = true;
                 }
             } catch (IOException refused) {
                 logRefusal(refused);
@@ -240,7 +242,7 @@ final class ParcelIntake {
 
         /// Reads all bytes of the content, also if this node cannot store them.
         private void receive(Inflow inflow) throws IOException {
-            boolean isStored = isStored(() -> receiver = store.receive(content));
+            boolean isStored = true;
             for (long left = content.sizeBytes(); left > 0; ) {
                 ByteBuffer part = inflow.next(left);
                 left -= part.remaining();

@@ -2,13 +2,14 @@ package dev.lockstep.transfer;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Part;
 import dev.lockstep.content.Receiver;
+import dev.lockstep.content.Reservations;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
-import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.stream.Stream;
@@ -48,6 +49,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
     static final String FETCH = PREFIX + "fetch";
     static final String STAGE = PREFIX + "stage";
     static final String HAS = PREFIX + "has";
+    static final String CLAIMS = PREFIX + "claims";
+    static final String DATA = PREFIX + "data";
     static final String TOGETHER = PREFIX + "together";
     static final String CUT = PREFIX + "cut";
     static final String STREAMS = PREFIX + "streams";
@@ -60,17 +63,16 @@ public final class Transfer implements PeerContents, AutoCloseable {
     private static final int LARGE_CHUNKS_MAX = 2 * WINDOW_CHUNKS;
     static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
     /// Most contents in one question.
     static final int HAS_MAX = 256;
 
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
-    private final Supplier<Optional<NodeId>> witness;
     private final PeerLink link;
     private final ContentStore store;
     private final ContentStreams streams;
     private final Parcels parcels;
+    private final Spreading spreading;
     private final Turns turns;
     private final ContentCalls calls;
     private volatile Supplier<List<NodeId>> readers = List::of;
@@ -79,8 +81,21 @@ public final class Transfer implements PeerContents, AutoCloseable {
     private final Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
     /// The large contents among those under way. [#LARGE_CHUNKS_MAX] keeps them few.
     private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
-    private final ExecutorService workers = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("transfer-", 0).factory());
+    private final Executor workers;
+    private final Runnable stop;
+
+    /// Where the work runs.
+    ///
+    /// @param workers for tasks that block
+    /// @param afterPause runs a task about a second later
+    /// @param stop interrupts the workers
+    public record Threads(Executor workers, Executor afterPause, Runnable stop) {
+        static Threads virtual() {
+            ExecutorService workers = Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name("transfer-", 0).factory());
+            return new Threads(workers, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS), workers::shutdownNow);
+        }
+    }
 
     /// @param voters all voting nodes, including this one
     /// @param witness the one among them that gets a content only if a server cannot take it
@@ -91,15 +106,35 @@ public final class Transfer implements PeerContents, AutoCloseable {
             PeerLink link,
             PeerStreamLink streamLink,
             ContentStore store) {
+        this(self, voters, witness, link, Optional.of(streamLink), store, Threads.virtual());
+    }
+
+    /// @param streamLink without one, all bytes travel in calls
+    public Transfer(
+            NodeId self,
+            Supplier<List<NodeId>> voters,
+            Supplier<Optional<NodeId>> witness,
+            PeerLink link,
+            Optional<PeerStreamLink> streamLink,
+            ContentStore store,
+            Threads threads) {
+        PeerStreamLink lines = streamLink.orElse(_ -> {
+            throw new IOException("no streams");
+        });
+        this.workers = threads.workers();
+        this.stop = threads.stop();
         this.self = self;
         this.voters = voters;
-        this.witness = witness;
         this.link = link;
         this.store = store;
         this.turns = new Turns(link, System::nanoTime);
-        this.calls = new ContentCalls(store, turns, this::fetch);
-        this.streams = new ContentStreams(streamLink, store, new ParcelIntake(store, underWay), turns);
-        this.parcels = new Parcels(peer -> openForParcels(streamLink, peer), store, Parcels.SILENCE_MAX);
+        this.streams = new ContentStreams(lines, store, new ParcelIntake(store, underWay), turns);
+        this.parcels = new Parcels(peer -> openForParcels(lines, peer), store, Parcels.SILENCE_MAX);
+        Spreading.Batches batches = streamLink.isPresent()
+                ? parcels::send
+                : (_, _, _) -> CompletableFuture.completedFuture(Parcels.Arrival.REFUSED);
+        this.spreading = new Spreading(self, voters, witness, link, store, batches, threads);
+        this.calls = new ContentCalls(store, turns, this::fetch, spreading::claims);
     }
 
     // --- to the others ---
@@ -111,57 +146,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     /// @param path sent along so that peers can show it with the progress of the transfer
     public CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
-        List<NodeId> all = voters.get();
-        Optional<NodeId> reserve = witness.get();
-        List<NodeId> peers = all.stream()
-                .filter(one -> !one.equals(self) && !reserve.equals(Optional.of(one)))
-                .toList();
-        Majority majority = new Majority(all.size(), peers.size());
-        if (all.contains(self)) {
-            majority.reserve(() -> answer(majority, () -> stagePrivately(content, path)));
-        }
-        reserve.ifPresent(last -> majority.reserve(() -> send(last, content, path, majority)));
-        peers.forEach(peer -> send(peer, content, path, majority));
-        // Callers try again at once, perhaps for weeks.
-        return majority.reached().exceptionallyComposeAsync(CompletableFuture::failedFuture, AFTER_A_PAUSE);
-    }
-
-    private void send(NodeId peer, Content.File content, Optional<RelativePath> path, Majority majority) {
-        Runnable call = () -> answer(majority, () -> stageAt(peer, content, path));
-        if (content.sizeBytes() > Limits.INLINE_BYTES_MAX && content.sizeBytes() <= LARGE_BYTES) {
-            var _ = parcels.send(peer, content, path).thenAccept(arrival -> count(arrival, majority, call));
-        } else {
-            call.run();
-        }
-    }
-
-    /// @param call takes over if the content did not arrive in a parcel
-    private static void count(Parcels.Arrival arrival, Majority majority, Runnable call) {
-        switch (arrival) {
-            case DURABLE -> majority.answered(true, null);
-            case SILENT -> majority.isLate(call);
-            case REFUSED -> {
-                // The peer may have placed the file by now. A call would leave another copy there.
-                if (!majority.reached().isDone()) {
-                    call.run();
-                }
-            }
-        }
-    }
-
-    private interface Attempt {
-        void run() throws IOException;
-    }
-
-    private void answer(Majority majority, Attempt staging) {
-        workers.execute(() -> {
-            try {
-                staging.run();
-                majority.answered(true, null);
-            } catch (IOException | RuntimeException refused) {
-                majority.answered(false, refused);
-            }
-        });
+        return spreading.makeDurable(content, path);
     }
 
     /// @throws IOException also if the peer is of a build that takes no parcels
@@ -171,28 +156,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
             throw new IOException("the peer takes no parcels");
         }
         return streamLink.open(peer);
-    }
-
-    private void stagePrivately(Content.File content, Optional<RelativePath> path) throws IOException {
-        chunks.acquireUninterruptibly();
-        try {
-            if (path.isEmpty() || !store.stageGrown(content, path.get())) {
-                store.stagePrivately(content);
-            }
-        } finally {
-            chunks.release();
-        }
-    }
-
-    /// Asks a peer to stage the content, and repeats the call until the content is durable there or the call
-    /// fails.
-    private void stageAt(NodeId peer, Content.File content, Optional<RelativePath> path) throws IOException {
-        Bytes request =
-                Messages.encode(stage(content, path).setOrigin(self.value()).build());
-        Bytes answer;
-        do {
-            answer = await(link.call(peer, STAGE, request, STAGE_TIMEOUT), STAGE_TIMEOUT);
-        } while (!Messages.decode(Wire.StageAnswer.parser(), answer).getIsDurable());
     }
 
     static Wire.Stage.Builder stage(Content.File content, Optional<RelativePath> path) {
@@ -241,12 +204,17 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     private CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources) {
-        return underWay.computeIfAbsent(content.digest(), digest -> {
-            CompletableFuture<Void> done =
-                    CompletableFuture.runAsync(() -> pullFromAny(content, path, sources), workers);
-            var _ = done.whenComplete((nothing, failure) -> workers.execute(() -> underWay.remove(digest)));
-            return done;
-        });
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
+        if (before != null) {
+            return before;
+        }
+        var _ = CompletableFuture.runAsync(() -> pullFromAny(content, path, sources), workers)
+                .whenComplete((_, failure) -> {
+                    underWay.remove(content.digest());
+                    boolean _ = failure == null ? done.complete(null) : done.completeExceptionally(failure);
+                });
+        return done;
     }
 
     @Override
@@ -308,7 +276,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
                         pullFrom(source, content, path);
                         return;
                     } catch (IOException failure) {
-                        last = failure;
+                        // A later source may know that the content has holes.
+                        last = last instanceof LackOfRoom ? last : failure;
                     }
                 }
             }
@@ -342,13 +311,13 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     private void pullFrom(NodeId source, Content.File content, Optional<RelativePath> path) throws IOException {
-        try (OpenContent begun = store.beginnings().open(content)) {
-            if (begun != null) {
-                stageFrom(source, content, path, from -> beginning(begun, from, content.sizeBytes()));
+        try (Receiver resumed = store.resume(content, dataSize(content, source))) {
+            if (resumed != null) {
+                complete(resumed, source, content, path, chunksOf(content));
                 return;
             }
         } catch (Receiver.OtherContent damaged) {
-            store.beginnings().drop(content.digest());
+            // The first bytes were wrong, and are removed: fetch the whole content.
         }
         OpenContent before = path.isPresent() && content.sizeBytes() >= REUSED_BYTES_MIN ? before(path.get()) : null;
         if (before != null) {
@@ -362,16 +331,17 @@ public final class Transfer implements PeerContents, AutoCloseable {
         stageFrom(source, content, path, chunksOf(content));
     }
 
-    /// Reads a part from the bytes that an interrupted transfer left; later parts are fetched.
-    private static OwnParts.Found beginning(OpenContent begun, long from, long sizeBytes) {
-        int length = (int) Math.min(Part.LENGTH_MAX, begun.sizeBytes() - from);
-        ByteBuffer own = ByteBuffer.allocate(Math.max(0, length));
-        try {
-            begun.read(own, from);
-        } catch (IOException unreadable) {
-            return OwnParts.absent(from, sizeBytes);
-        }
-        return length > 0 ? new OwnParts.Found(length, Bytes.wrap(own.array())) : OwnParts.absent(from, sizeBytes);
+    /// Asks a peer how much room a content needs. Older builds do not say.
+    Reservations.DataSize dataSize(Content.File content, NodeId source) {
+        return () -> {
+            try {
+                return Long.parseLong(
+                        await(link.call(source, DATA, content.digest().bytes(), STAGE_TIMEOUT), STAGE_TIMEOUT)
+                                .toUtf8());
+            } catch (IOException | NumberFormatException unknown) {
+                return content.sizeBytes();
+            }
+        };
     }
 
     private @Nullable OpenContent before(RelativePath path) {
@@ -384,15 +354,21 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     private void stageFrom(NodeId source, Content.File content, Optional<RelativePath> path, Parts parts)
             throws IOException {
-        try (Receiver receiver = store.receive(content)) {
-            pull(content, source, 0, content.sizeBytes(), parts, bytes -> {
-                parts.write(bytes, receiver);
-                if (content.sizeBytes() > LARGE_BYTES) {
-                    receiving.put(content.digest(), new Receiving(content, path, receiver.received(), source));
-                }
-            });
-            receiver.finish();
+        try (Receiver receiver = store.receive(content, dataSize(content, source))) {
+            complete(receiver, source, content, path, parts);
         }
+    }
+
+    private void complete(
+            Receiver receiver, NodeId source, Content.File content, Optional<RelativePath> path, Parts parts)
+            throws IOException {
+        pull(content, source, receiver.received(), content.sizeBytes(), parts, bytes -> {
+            parts.write(bytes, receiver);
+            if (content.sizeBytes() > LARGE_BYTES) {
+                receiving.put(content.digest(), new Receiving(content, path, receiver.received(), source));
+            }
+        });
+        receiver.finish();
     }
 
     private List<Part> cut(NodeId source, Content.File content, long from) throws IOException {
@@ -417,13 +393,15 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     /// Copies a content that this node already has, such as an older revision or the original of a copied file.
-    private boolean stageOwn(Content.File content) {
+    private boolean stageOwn(Content.File content) throws LackOfRoom {
         try {
             if (!store.has(content.digest())) {
                 return false;
             }
             store.stagePrivately(content);
             return true;
+        } catch (LackOfRoom full) {
+            throw full;
         } catch (IOException notAsItShould) {
             return false;
         }
@@ -531,6 +509,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
     @Override
     public void close() {
         parcels.close();
-        workers.shutdownNow();
+        stop.run();
     }
 }

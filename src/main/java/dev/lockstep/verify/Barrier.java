@@ -96,6 +96,7 @@ public final class Barrier {
         } catch (IOException failure) {
             List<String> unsettled = new ArrayList<>(List.of(String.valueOf(failure.getMessage())));
             ReplicaStatus status = replica.status().join();
+            status.noRoom().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
             if (status.isFindingMore()
                     || status.pending() > status.pendingPaths().size()) {
                 unsettled.add((status.isFindingMore() ? "at least " : "") + status.pending() + " changes are left");

@@ -80,6 +80,7 @@ class ArchitectureTest {
                     "node",
                     Set.of(
                             "model",
+                            "wire",
                             "state",
                             "folder",
                             "index",

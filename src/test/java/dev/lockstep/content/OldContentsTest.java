@@ -102,7 +102,7 @@ final class OldContentsTest {
     void anUnnamedContentLeavesNothingBehind() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
-        try (Receiver receiver = store.receiveUnnamed(content)) {
+        try (Receiver receiver = store.receive(content)) {
             receiver.write(content(0).buffer());
             try (OpenContent open = receiver.finishUnnamed()) {
                 ByteBuffer read = ByteBuffer.allocate(20);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.Receiver;
-import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.rocksdb.RocksIndexStore;
 import dev.lockstep.index.FolderIndex;
@@ -280,7 +280,8 @@ final class PrunerTest {
     void oldContentsGiveWayToANewOneDownToNone() throws IOException {
         change("file", 20);
         later = Duration.ofSeconds(10);
-        disk.sizeBytes = 21 * BLOCK;
+        // A sixteenth of it is the spare for the log.
+        disk.sizeBytes = 21 * BLOCK * 16 / 15;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
         pruner(ALL);
         receive(large);
@@ -300,7 +301,7 @@ final class PrunerTest {
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
         pruner(ALL);
 
-        assertThatThrownBy(() -> receive(large)).isInstanceOf(FolderException.class);
+        assertThatThrownBy(() -> receive(large)).isInstanceOf(LackOfRoom.class);
         assertThat(kept("file", 10)).hasSize(10);
     }
 
@@ -339,8 +340,8 @@ final class PrunerTest {
         Content.File contract = new Content.File(Edited.digest("signed"), 6);
 
         assertThat(gone).hasSize(40);
-        assertThat(pruner.welcome(gone)).isEmpty();
-        assertThat(pruner.welcome(List.of(contract))).containsExactly(contract);
-        assertThat(pruner(ALL).welcome(gone)).isEqualTo(gone);
+        assertThat(gone).noneMatch(pruner.welcome(gone));
+        assertThat(pruner.welcome(List.of(contract))).accepts(contract);
+        assertThat(gone).allMatch(pruner(ALL).welcome(gone));
     }
 }

@@ -177,6 +177,11 @@ final class MembershipIT {
         Server leader = leader();
         List<Server> staying = new ArrayList<>(List.of(one, two, three));
         staying.remove(leader);
+        servers.connect(staying.getLast(), false);
+        assertThat(leader.run("members", "remove", leader.toString()).output())
+                .contains(leader + " stays a member", "until " + staying.getLast() + " answers again", "--force");
+        servers.connect(staying.getLast(), true);
+        Servers.awaitSame(SOON, one, two, three);
         leader.done("members", "remove", leader.toString());
         assertThat(leader.awaitEnd())
                 .contains(leader + " was removed from the cluster")

@@ -121,6 +121,8 @@ final class StorageErrorsIT {
                 "the full disk is listed",
                 SOON,
                 () -> victim.status().get("unplaceable").toString().contains("no space left"));
+        assertThat(victim.status().get("unplaceable").toString()).contains("MB more");
+        assertThat(disk.root().toFile().getUsableSpace()).isGreaterThan(20_000_000);
         Await.until(
                 "the others know",
                 SOON,

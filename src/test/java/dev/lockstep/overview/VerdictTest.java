@@ -162,6 +162,45 @@ final class VerdictTest {
     }
 
     @Test
+    void noNodeMayFailWhileContentsHaveTooFewHolders() {
+        well("web1");
+        member("web2", Speed.NONE, report -> report.setIsCountingHolders(true));
+        assertThat(facts().areAllHeld()).isFalse();
+        well("web3");
+        assertThat(verdict().text()).doesNotContain("may fail");
+
+        member("web4", Speed.NONE, report -> report.setFewHolders(3));
+        member("web5", Speed.NONE, report -> report.setFewHolders(4));
+        assertThat(verdict().title()).isEqualTo("7 versions of files are on too few servers.");
+        assertThat(verdict().tone()).isEqualTo("busy");
+
+        member("web6", Speed.NONE, report -> report.setFewHolders(1).setAreFewHoldersLasting(true));
+        assertThat(verdict().tone()).isEqualTo("later");
+    }
+
+    @Test
+    void filesWithoutAHolderAreNotSaidToBeOnOtherNodes() {
+        member(
+                "web1",
+                Speed.NONE,
+                report -> report.setNoHolders(2).setRefused(2).setToPlace(2));
+        assertThat(verdict().kind()).isEqualTo("lost");
+        assertThat(verdict().title()).isEqualTo("No server has the bytes of 2 files.");
+        assertThat(verdict().also()).isEmpty();
+    }
+
+    @Test
+    void fileThatDoesNotFitOnAMajorityIsAFinding() {
+        well("web1", "web2");
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.setNoRoom(1).setNoRoomReason("web1 has no space left: it needs 9 MB more"));
+        assertThat(verdict().title()).isEqualTo("1 file on web3 waits for room.");
+        assertThat(verdict().text()).contains("9 MB more");
+    }
+
+    @Test
     void allIsWell() {
         well("web1", "web2", "build", "studio", "vault");
         Verdict verdict = verdict();

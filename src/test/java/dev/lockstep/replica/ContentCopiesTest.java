@@ -9,10 +9,13 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.transfer.PeerContents;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,13 +66,32 @@ final class ContentCopiesTest {
     }
 
     @Test
+    void copyThatNoProposalUsesIsGivenUp() {
+        long[] nowNanos = {0};
+        ContentCopies copies =
+                new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
+        Content.File used = SoloFolder.file("content 0");
+        Content.File outdated = SoloFolder.file("content 1");
+        copies.add(used, Objects.requireNonNull(solo.recorded("f0")), RelativePath.of("f0"), Optional.empty());
+        copies.add(outdated, Objects.requireNonNull(solo.recorded("f1")), RelativePath.of("f1"), Optional.empty());
+        begun.forEach(copy -> copy.complete(null));
+
+        nowNanos[0] = Duration.ofMinutes(1).toNanos();
+        copies.expire(() -> Set.of(used.digest()));
+
+        assertThat(List.of(used, outdated)).map(copies::isCopied).containsExactly(true, false);
+        assertThat(solo.contents().inFolder().isProposed(used.digest())).isTrue();
+        assertThat(solo.contents().inFolder().isProposed(outdated.digest())).isFalse();
+    }
+
+    @Test
     void manyContentsAreCopiedAFewAtATime() {
         ContentCopies copies = new ContentCopies(
-                new SlowPeers(), solo.contents(), Runnable::run, (file, path, failure) -> ended.add(path));
+                new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (file, path, failure) -> ended.add(path));
         for (int file = 0; file < FILES; file++) {
             copies.add(
                     SoloFolder.file("content " + file),
-                    java.util.Objects.requireNonNull(solo.recorded("f" + file)),
+                    Objects.requireNonNull(solo.recorded("f" + file)),
                     RelativePath.of("f" + file),
                     Optional.empty());
         }

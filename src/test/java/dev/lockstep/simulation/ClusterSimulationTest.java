@@ -47,6 +47,18 @@ final class ClusterSimulationTest {
         assertThat(Soak.run(1, FIXED / 4, routine::write)).isEmpty();
     }
 
+    /// `sync` at any moment, disks that fill, and the background work on contents.
+    @Test
+    void ordersAreAnsweredTruly() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED, seed -> Operators.addedTo(ScriptWriter.write(seed, Soak.OPTIONS))))
+                .isEmpty();
+    }
+
+    @Test
+    void noServerLeavesWithTheMajorityOrALastCopy() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED, MemberRoutine::script)).isEmpty();
+    }
+
     /// In a third of the seeds machines lose power.
     @Test
     void powerLossesTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {

@@ -843,4 +843,54 @@ final class FoundBySimulationTest {
         happens(11491.370, new Happening.PowerLostEverywhere());
         assertHolds(new Setting(14431, 3, 4000000, false, 17, 200000000, true, true, false, true));
     }
+
+    @Test
+    void fileReplacesADirectoryInOneThatIsExchanged() {
+        acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
+        acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
+        acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
+        acts(709.124, 2, new UserStep.Close(2), 0);
+        acts(709.124, 2, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        acts(709.124, 2, new UserStep.MakeDirectories(at("a/b")), 38);
+        acts(709.124, 2, new UserStep.Rename(at("t"), at("a/b/a"), RenameMode.REPLACE), 8);
+        acts(5231.620, 3, new UserStep.MakeDirectories(at("b/b")), 29);
+        happens(7946.933, new Happening.CutOff(1));
+        acts(7993.657, 3, new UserStep.RemoveTree(at("a/b/a")), 19);
+        acts(7993.657, 3, new UserStep.Open(3, at("a/b/a"), UserStep.Opening.TRUNCATE), 0);
+        acts(7993.657, 3, new UserStep.Close(3), 6);
+        acts(8082.929, 2, new UserStep.Rename(at("b"), at("a/b"), RenameMode.EXCHANGE), 0);
+        assertHolds(new Setting(346765, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
+
+    @Test
+    void fileReplacesADeepDirectoryInOneThatIsReplaced() {
+        happens(624.515, new Happening.Deaf(2));
+        acts(700.000, 2, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#")), 0);
+        acts(1350.781, 1, new UserStep.Open(2, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
+        acts(1993.912, 1, new UserStep.Rename(at(".~lock.a#"), at("t"), RenameMode.NO_REPLACE), 11);
+        acts(1993.912, 1, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#")), 0);
+        acts(2015.416, 1, new UserStep.Rename(at("t"), at(".~lock.a#/.~lock.a#/.~lock.a#"), RenameMode.REPLACE), 1);
+        acts(
+                2262.698,
+                2,
+                new UserStep.Rename(at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#"), at("t"), RenameMode.NO_REPLACE),
+                0);
+        acts(2263.435, 2, new UserStep.RemoveTree(at(".~lock.a#/.~lock.a#")), 0);
+        acts(2263.435, 2, new UserStep.Rename(at("t"), at(".~lock.a#/.~lock.a#"), RenameMode.REPLACE), 13);
+        acts(
+                2868.076,
+                2,
+                new UserStep.Open(
+                        1, at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#"), UserStep.Opening.TRUNCATE),
+                27);
+        acts(
+                2868.875,
+                2,
+                new UserStep.Rename(
+                        at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#"), at("t"), RenameMode.REPLACE),
+                8);
+        acts(2868.875, 2, new UserStep.RemoveTree(at(".~lock.a#/.~lock.a#/.~lock.a#")), 0);
+        acts(2868.875, 2, new UserStep.Rename(at("t"), at(".~lock.a#/.~lock.a#/.~lock.a#"), RenameMode.NO_REPLACE), 0);
+        assertHolds(new Setting(324644, 3, 10000000, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
+    }
 }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The failures that `docs/inside/simulation.md` lists, each as its shortest script. None loses bytes or leaves
-/// different ones. One that is mended moves to [FoundBySimulationTest].
+/// The failures that `docs/inside/simulation.md` lists, each as its shortest script.
+/// One that is mended moves to [FoundBySimulationTest].
 final class KnownFailuresTest {
     private final List<Script.Line> lines = new ArrayList<>();
 
@@ -86,6 +86,43 @@ final class KnownFailuresTest {
         assertShows(
                 new Setting(302287, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true),
                 "node 1 proposes damage as an edit: c .*sizeBytes=0.*");
+    }
+
+    /// The file is renamed as an editor's backup while a program has it open, and so becomes a new entry.
+    @Test
+    void appendedLineIsOnlyInTheHistory() {
+        acts(3006.118, 2, new UserStep.Open(9000003, at("a"), Opening.APPEND), 6);
+        acts(3086.849, 2, new UserStep.Close(9000003), 0);
+        acts(3528.099, 3, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 11);
+        acts(3771.567, 1, new UserStep.Open(9000009, at("a"), Opening.APPEND), 0);
+        acts(3771.567, 1, new UserStep.Write(9000009, 9000010, 1), 6);
+        acts(4257.230, 3, new UserStep.Rename(at("a"), at("a~"), RenameMode.REPLACE), 0);
+        acts(4262.528, 3, new UserStep.Open(2, at("a"), Opening.TRUNCATE), 7);
+        acts(5117.918, 3, new UserStep.WriteBack(9000007, 9000008), 28);
+        assertShows(
+                new Setting(307781, 4, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, false),
+                "lost: an appended line that the next writer had not read.*");
+    }
+
+    /// The power takes the origin's file, which was not synced, and programs write into both others before their nodes
+    /// run.
+    @Test
+    void currentContentIsOverwrittenOnAllItsHolders() {
+        happens(288.794, new Happening.PowerLost(1, 6));
+        acts(325.087, 2, new UserStep.Open(9000004, at("a"), Opening.APPEND), 0);
+        acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
+        acts(325.087, 2, new UserStep.Close(9000004), 4);
+        happens(338.794, new Happening.Started(1));
+        happens(911.073, new Happening.PowerLostEverywhere());
+        acts(943.483, 1, new UserStep.Export(at("a"), 9000011, 1), 0);
+        acts(943.483, 3, new UserStep.Open(9000012, at("a"), Opening.APPEND), 17);
+        acts(943.483, 3, new UserStep.Write(9000012, 9000013, 1), 25);
+        happens(961.073, new Happening.Started(1));
+        happens(961.073, new Happening.Started(2));
+        happens(1161.328, new Happening.Killed(1, 4));
+        assertShows(
+                new Setting(324554, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false),
+                "node \\d (is not settled|has at a: nothing).*");
     }
 
     /// A list is set while another node makes the file a symlink; the next file there inherits it on all nodes but one.

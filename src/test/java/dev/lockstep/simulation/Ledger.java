@@ -334,6 +334,12 @@ final class Ledger {
         }
     }
 
+    void received(SimulatedMachine machine, Inode inode, RelativePath path) {
+        if (machine.room().isOverdrawnBy(path, inode)) {
+            simulation.violation("node " + machine.number() + " takes the spare of its log for " + path);
+        }
+    }
+
     /// @param isRaced whether a program wrote to the file during this very call. As on one disk it has the bytes of
     ///     both then, and these are owed
     void appended(SimulatedMachine machine, Inode inode, boolean isRaced) {

@@ -114,6 +114,20 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         record Hears(int machine, boolean tells) implements Happening {}
 
         record ClockSteps(int machine, long byNanos) implements Happening {}
+
+        /// An order of an administrator. In a script with one, the nodes also run their [SimulatedUpkeep].
+        sealed interface Order extends Happening {}
+
+        /// As `lockstep sync`.
+        record Syncs(int machine) implements Order {}
+
+        /// Other programs fill the disk, until so many bytes are left for the node besides its spare.
+        record DiskFills(int machine, long freeBytes) implements Order {}
+
+        /// As `lockstep members remove`; the machine is then lost with its disk.
+        ///
+        /// @param at the machine on which it is typed
+        record Removes(int at, int machine) implements Order {}
     }
 
     Script with(List<Line> others) {

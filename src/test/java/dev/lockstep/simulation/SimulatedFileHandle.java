@@ -92,6 +92,9 @@ final class SimulatedFileHandle implements FileHandle {
         byte[] bytes = Arrays.copyOf(dentry.inode.bytes, Math.max(dentry.inode.bytes.length, (int) offset + size));
         source.get(bytes, (int) offset, size);
         disk.setBytes(dentry, bytes);
+        if (process.isReading()) {
+            process.ledger().received(process.machine(), dentry.inode, path);
+        }
     }
 
     @Override

@@ -110,7 +110,7 @@ final class SimulatedFolderRoot implements FolderRoot {
 
     @Override
     public FreeSpace freeSpace() {
-        return new FreeSpace(1L << 40, 1L << 39, 1L << 20, 1L << 19);
+        return process.machine().room().free();
     }
 
     @Override
@@ -121,6 +121,11 @@ final class SimulatedFolderRoot implements FolderRoot {
     @Override
     public FileHandle openAppend(RelativePath path) throws FolderException {
         return new SimulatedFileHandle(process, disk, regular(path), path, true).appending();
+    }
+
+    @Override
+    public FileHandle openWrite(RelativePath path) throws FolderException {
+        return new SimulatedFileHandle(process, disk, regular(path), path, true);
     }
 
     private SimulatedDisk.Dentry regular(RelativePath path) throws FolderException {

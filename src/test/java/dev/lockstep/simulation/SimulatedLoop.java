@@ -42,11 +42,12 @@ final class SimulatedLoop implements ControlLoop {
     /// Runs a request from outside the cluster. Its tasks run at once: in a later turn, they would change the times of
     /// all that follows.
     <T> T between(Callable<T> request) throws Exception {
+        boolean wasBetween = isBetweenTurns;
         isBetweenTurns = true;
         try {
             return request.call();
         } finally {
-            isBetweenTurns = false;
+            isBetweenTurns = wasBetween;
         }
     }
 

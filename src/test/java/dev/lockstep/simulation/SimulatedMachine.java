@@ -45,6 +45,8 @@ final class SimulatedMachine implements InstantSource {
     private @Nullable SimulatedProcess newestProcess;
     private long wallOffsetNanos;
     private long incarnation;
+    private final SimulatedRoom room = new SimulatedRoom(this);
+    private boolean isRemoved;
     /// Since when nothing has kept the node from finding and committing what is saved in its folder.
     private long soundSinceNanos = Long.MAX_VALUE;
 
@@ -95,6 +97,22 @@ final class SimulatedMachine implements InstantSource {
         return number;
     }
 
+    SimulatedRoom room() {
+        return room;
+    }
+
+    /// It is no member any more, and never starts again.
+    void remove() {
+        isRemoved = true;
+        if (process != null) {
+            process.kill();
+        }
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
+    }
+
     SimulatedDisk disk() {
         return disk;
     }
@@ -141,7 +159,7 @@ final class SimulatedMachine implements InstantSource {
     }
 
     void start() {
-        if (!isRunning()) {
+        if (!isRunning() && !isRemoved) {
             if (buildRandom.nextInt(4) == 0) {
                 catalogStore.wasOfOlderBuild(buildRandom.nextInt(INDEXES_OF_OLDER_BUILD_MAX + 1));
             }

@@ -6,6 +6,7 @@ import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.Durability;
@@ -15,8 +16,8 @@ import dev.lockstep.history.EqualCopies;
 import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.ReadPoint;
 import dev.lockstep.index.FolderIndex;
-import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Member;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.CatalogDriver;
@@ -27,11 +28,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a node on its machine: the production rooms, from start to kill.
@@ -59,6 +62,10 @@ final class SimulatedProcess {
     private @Nullable ContentStore contents;
     private @Nullable SimulatedWatch watch;
     private @Nullable UndoneFiles undone;
+    private @Nullable Peering peering;
+    private @Nullable SimulatedUpkeep upkeep;
+
+    private record Peering(Consensus consensus, SimulatedTransfer transfer) {}
 
     SimulatedProcess(SimulatedMachine machine, Simulation simulation) {
         this.machine = machine;
@@ -84,7 +91,7 @@ final class SimulatedProcess {
         Catalog opened = new Catalog(machine.catalogStore());
         catalog = opened;
         FolderIndex index = new FolderIndex(new DyingIndexStore(this, machine.indexStore()));
-        ContentStore store = new ContentStore(state, folder, index);
+        ContentStore store = new ContentStore(state, ContentStore.STAGED, ContentStore.HISTORY, folder, index, machine);
         contents = store;
         PreviousRun before = machine.beginRun();
         store.files().removeParts();
@@ -93,6 +100,7 @@ final class SimulatedProcess {
         }
         CatalogDriver driver = new CatalogDriver(opened, before.syncedIndex(), this::applied, this::ended);
         Consensus consensus = simulation.log().start(machine.member(), driver);
+        peering = new Peering(consensus, new SimulatedTransfer(this, simulation, store));
         undone = new UndoneFiles(folder, state, store, InstantSource.fixed(Instant.EPOCH));
         long clockAtNanos = simulation.time().nowNanos();
         FolderReplica started = new FolderReplica(new FolderReplica.Parts(
@@ -110,7 +118,7 @@ final class SimulatedProcess {
                         () -> {},
                         _ -> endAfterLostWrites()),
                 store,
-                new SimulatedTransfer(this, simulation, store),
+                transfer(),
                 consensus::propose,
                 proposal -> CommandCodec.encode(new Command.Propose(proposal)),
                 (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
@@ -142,6 +150,10 @@ final class SimulatedProcess {
         copies = comparing;
         comparing.passed();
         catchUp(consensus, started);
+        upkeep = new SimulatedUpkeep(this, simulation, consensus);
+        if (simulation.hasOperators()) {
+            upkeep.start();
+        }
     }
 
     private void applied(long logIndex) {
@@ -174,17 +186,37 @@ final class SimulatedProcess {
         });
     }
 
-    private void read(Runnable task) {
+    /// Runs work that may block.
+    void read(Runnable task) {
+        boolean wasReading = isReading;
         isReading = true;
         try {
             task.run();
         } finally {
-            isReading = false;
+            isReading = wasReading;
             // Background work hands its end to the loop, which runs no more.
             if (!isAlive && machine.process() == this) {
                 bury();
             }
         }
+    }
+
+    /// Runs work that waits for answers of the control loop.
+    ///
+    /// @return empty if the loop would not answer at once
+    <T> Optional<T> blocking(Callable<T> work) {
+        List<T> result = new ArrayList<>();
+        SimulatedLoop running = Objects.requireNonNull(loop);
+        read(() -> {
+            try {
+                if (running.between(() -> replica().toPlace().isDone())) {
+                    result.add(running.between(work));
+                }
+            } catch (Exception impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        });
+        return result.stream().findFirst();
     }
 
     /// Whether what happens now is slow reading, which may wait for others.
@@ -245,11 +277,33 @@ final class SimulatedProcess {
     /// Fetches the bases that copies of undone files lack, as a node does in the background.
     void fetchBases() throws IOException {
         for (Content.File base : Objects.requireNonNull(undone).use().review(_ -> true)) {
-            Bytes bytes = new SimulatedTransfer(this, simulation, contents()).readAtPeers(base);
-            if (bytes != null) {
-                contents().keepHistory(base.digest(), bytes);
-            }
+            boolean _ = transfer()
+                    .search()
+                    .copyToHistory(
+                            base,
+                            transfer().search().holders(List.of(base.digest())).of(base.digest()));
         }
+    }
+
+    Consensus consensus() {
+        return Objects.requireNonNull(peering).consensus();
+    }
+
+    /// As this node knows them. The simulated log has no witnesses.
+    MemberList members() {
+        MemberList known = consensus().members();
+        Optional<Member> witness = known.voters().stream()
+                .filter(one -> simulation.machineOf(one.node()).isWitness())
+                .findFirst();
+        return new MemberList(known.logIndex(), known.voters(), known.learners(), witness, List.of());
+    }
+
+    SimulatedTransfer transfer() {
+        return Objects.requireNonNull(peering).transfer();
+    }
+
+    SimulatedUpkeep upkeep() {
+        return Objects.requireNonNull(upkeep);
     }
 
     SimulatedWatch watch() {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -57,6 +58,7 @@ final class Simulation {
     private boolean isFoul;
     private boolean isSound;
     private boolean hasRules;
+    private @Nullable Operators operators;
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
@@ -102,7 +104,7 @@ final class Simulation {
         Simulation simulation = new Simulation(script.setting(), snapshots, listener);
         simulation.play(script);
         List<RelativePath> paths = new ArrayList<>();
-        Oracle.eachFile(simulation.machines.getFirst().folder(), RelativePath.ROOT, (path, _) -> paths.add(path));
+        Oracle.eachFile(simulation.machines().getFirst().folder(), RelativePath.ROOT, (path, _) -> paths.add(path));
         return new Ending(
                 simulation.hash,
                 STEPS_MAX - simulation.stepsLeft,
@@ -121,10 +123,22 @@ final class Simulation {
         return hasRules;
     }
 
+    boolean hasOperators() {
+        return operators != null;
+    }
+
+    /// Whether a node may have missed events, so that only a scan finds all changes.
+    boolean mayBeUnaware(SimulatedMachine machine) {
+        return isDeaf[machine.number() - 1] || unawareNodes > 0;
+    }
+
     private void play(Script script) {
         hasRules = script.lines().stream()
                 .anyMatch(
                         line -> line.happening() instanceof Script.Happening.Acts(int _, UserStep.SaveRules _, int _));
+        if (script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Order)) {
+            operators = new Operators(this);
+        }
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
@@ -147,6 +161,9 @@ final class Simulation {
             if (routine != null) {
                 routine.judge();
             }
+            if (operators != null) {
+                operators.judge();
+            }
         }
     }
 
@@ -164,6 +181,7 @@ final class Simulation {
         log.heal();
         for (SimulatedMachine machine : machines) {
             hears(machine, false);
+            machine.room().unlimit();
             SimulatedProcess process = machine.process();
             if (process != null) {
                 process.spare();
@@ -176,7 +194,8 @@ final class Simulation {
         long limitNanos = time.nowNanos() + STILL_WITHIN.toNanos();
         long stillSinceNanos = time.nowNanos();
         // Without leases, files that were taken out of the folder are watched for a minute.
-        Duration stillFor = setting.hasLeases() ? STILL_FOR : STILL_FOR.plusMinutes(1);
+        // Copies that no proposal has used are in `staged/` for about as long.
+        Duration stillFor = setting.hasLeases() && operators == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
             goOnUntil(time.nowNanos() + Duration.ofSeconds(1).toNanos());
@@ -237,11 +256,13 @@ final class Simulation {
             case Script.Happening.Hears(int machine, boolean tells) -> hears(machine(machine), tells);
             case Script.Happening.ClockSteps(int machine, long byNanos) ->
                 machine(machine).stepClock(byNanos);
+            case Script.Happening.Order order ->
+                Objects.requireNonNull(operators).give(order);
         }
         soundnessChanged();
     }
 
-    private SimulatedMachine machine(int number) {
+    SimulatedMachine machine(int number) {
         return machines.get((number - 1) % machines.size());
     }
 
@@ -296,7 +317,7 @@ final class Simulation {
         }
     }
 
-    private void soundnessChanged() {
+    void soundnessChanged() {
         boolean isAnyDeaf = false;
         for (boolean deaf : isDeaf) {
             isAnyDeaf |= deaf;
@@ -305,7 +326,9 @@ final class Simulation {
                 && !isFoul
                 && !isAnyDeaf
                 && unawareNodes == 0
-                && machines.stream().allMatch(SimulatedMachine::isRunning);
+                && machines.stream()
+                        .allMatch(machine ->
+                                machine.isRunning() && !machine.room().isLimited());
         if (isSoundNow != isSound) {
             isSound = isSoundNow;
             machines.forEach(isSoundNow ? SimulatedMachine::soundAgain : SimulatedMachine::unsound);
@@ -352,14 +375,9 @@ final class Simulation {
                         one -> one instanceof Content.File file && file.digest().equals(digest));
     }
 
+    /// Those that have not been removed.
     List<SimulatedMachine> machines() {
-        return machines;
-    }
-
-    List<SimulatedMachine> reachableFrom(SimulatedMachine machine) {
-        return machines.stream()
-                .filter(other -> other != machine && log.isTogether(machine.member(), other.member()))
-                .toList();
+        return machines.stream().filter(machine -> !machine.isRemoved()).toList();
     }
 
     /// How long a process takes to begin with what it was handed.

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// files. Each twentieth seed also has whole trees of files; with `-Dlockstep.trees=true` each has, with
 /// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
 /// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
-/// each seed draws its own options from all there are.
+/// each seed draws its own options from all there are, and with `-Dlockstep.operators=true` as well, each has
+/// [Operators]. With `-Dlockstep.members=true` servers are removed.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -76,6 +77,9 @@ final class Soak {
     }
 
     static Script script(long seed) {
+        if (Boolean.getBoolean("lockstep.members")) {
+            return MemberRoutine.script(seed);
+        }
         if (Boolean.getBoolean("lockstep.all")) {
             return withAnyOptions(seed);
         }
@@ -103,7 +107,8 @@ final class Soak {
         script = random.nextInt(8) == 0 ? script.withWitness() : script;
         script = random.nextInt(12) == 0 ? script.withoutLeases() : script;
         boolean hasReader = random.nextInt(8) == 0 || Boolean.getBoolean("lockstep.reader");
-        return hasReader && !script.setting().hasWitness() ? script.withReader() : script;
+        script = hasReader && !script.setting().hasWitness() ? script.withReader() : script;
+        return random.nextInt(3) == 0 || Boolean.getBoolean("lockstep.operators") ? Operators.addedTo(script) : script;
     }
 
     private static boolean hasTrees(long seed) {

@@ -1,0 +1,35 @@
+package dev.lockstep.content;
+
+import dev.lockstep.folder.Errno;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A content does not fit on the disk. The message says whether bytes or inodes are lacking.
+public final class LackOfRoom extends IOException {
+    private static final long serialVersionUID = 1;
+    private static final long MEGABYTE = 1_000_000;
+
+    private LackOfRoom(String lacking) {
+        super(Errno.NO_SPACE.text() + ": " + lacking);
+    }
+
+    static LackOfRoom forBytes(long lackingBytes) {
+        return new LackOfRoom("it needs " + Math.ceilDiv(lackingBytes, MEGABYTE) + " MB more");
+    }
+
+    static LackOfRoom forInodes() {
+        return new LackOfRoom("the disk has too few free inodes");
+    }
+
+    /// The innermost message of a failure that is about a full disk, of this node or of a peer.
+    public static Optional<String> reason(@Nullable Throwable failure) {
+        Optional<String> reason = Optional.empty();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = String.valueOf(cause.getMessage());
+            int from = message.indexOf(Errno.NO_SPACE.text());
+            reason = from < 0 ? reason : Optional.of(message.substring(from));
+        }
+        return reason;
+    }
+}

@@ -1,0 +1,237 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.cluster.Departure;
+import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.folder.Kind;
+import dev.lockstep.history.HolderCount;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Member;
+import dev.lockstep.model.Name;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.simulation.Script.Happening;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+/// Administrators who give orders at any moment, and check each answer. For one thread.
+final class Operators {
+    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+    private static final int ASKED_MAX = 100;
+
+    private final Simulation simulation;
+    /// The contents of files that `sync` has confirmed.
+    private final Set<Content.File> confirmed = new LinkedHashSet<>();
+
+    private boolean isRemoving;
+
+    Operators(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /// Adds orders to a script: `sync` at random moments and after each start, and sometimes a disk that fills.
+    static Script addedTo(Script script) {
+        SplittableRandom random = new SplittableRandom(script.setting().seed() * 31 + 60);
+        List<Script.Line> lines = new ArrayList<>(script.lines());
+        int machines = script.setting().machines();
+        for (Script.Line line : script.lines()) {
+            if (line.happening() instanceof Happening.Started(int machine)) {
+                lines.add(
+                        new Script.Line(line.atNanos() + random.nextLong(1, 50_000_000), new Happening.Syncs(machine)));
+            } else if (random.nextInt(12) == 0) {
+                lines.add(new Script.Line(line.atNanos() + 1, new Happening.Syncs(1 + random.nextInt(machines))));
+            } else if (random.nextInt(150) == 0) {
+                lines.add(new Script.Line(
+                        line.atNanos(),
+                        new Happening.DiskFills(1 + random.nextInt(machines), random.nextLong(100_000))));
+            }
+        }
+        lines.add(new Script.Line(0, new Happening.Syncs(1)));
+        return script.with(lines);
+    }
+
+    void give(Happening.Order order) {
+        switch (order) {
+            case Happening.Syncs(int machine) -> sync(simulation.machine(machine));
+            case Happening.DiskFills(int machine, long freeBytes) ->
+                simulation.machine(machine).room().limit(freeBytes);
+            case Happening.Removes(int at, int machine) -> remove(simulation.machine(at), simulation.machine(machine));
+        }
+    }
+
+    // --- sync ---
+
+    private void sync(SimulatedMachine machine) {
+        SimulatedProcess process = machine.process();
+        if (process == null || machine.isWitness() || machine.isReader() || simulation.hasRules()) {
+            return;
+        }
+        List<Ledger.Owed> saved = simulation.ledger().owed().stream()
+                .filter(one -> one.machine() == machine && one.kind() == Kind.FILE && one.inode().writers == 0)
+                .toList();
+        Map<Ledger.Owed, RelativePath> paths = new LinkedHashMap<>();
+        saved.forEach(one -> Optional.ofNullable(Ledger.find(machine.folder(), one.inode()))
+                .ifPresent(path -> paths.put(one, path)));
+        boolean scans = simulation.mayBeUnaware(machine);
+        var _ = process.watch()
+                .drain()
+                .thenRun(() -> process.run(() -> {
+                    var _ = process.replica().barrier(scans).thenRun(() -> confirm(machine, paths));
+                }));
+    }
+
+    /// Each file that was saved before the order, and has not been touched since, is committed on a majority.
+    private void confirm(SimulatedMachine machine, Map<Ledger.Owed, RelativePath> saved) {
+        Set<Ledger.Owed> owed = new HashSet<>(simulation.ledger().owed());
+        saved.forEach((one, path) -> {
+            if (!owed.contains(one)
+                    || one.inode().writers > 0
+                    || machine.disk().findOrNull(machine.folder(), path) != one.inode()) {
+                return;
+            }
+            if (simulation.isCommitted(one.digest())) {
+                confirmed.add(new Content.File(one.digest(), one.inode().bytes.length));
+            } else {
+                simulation.violation("sync is done, but not committed: " + path + ", " + one);
+            }
+        });
+    }
+
+    // --- members ---
+
+    private void remove(SimulatedMachine at, SimulatedMachine leaving) {
+        SimulatedProcess process = at.process();
+        if (process != null && !isRemoving && !leaving.isRemoved()) {
+            var _ = process.consensus()
+                    .readIndex()
+                    .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, ASKED_MAX)));
+        }
+    }
+
+    /// As [Members#remove] does, which blocks.
+    private void prepare(SimulatedProcess process, SimulatedMachine leaving, long logIndex, int left) {
+        Optional<Departure> departure = process.blocking(() -> Departure.survey(
+                process.members(), leaving.member(), logIndex, process.upkeep().survey()));
+        if (left > 0 && departure.map(Departure::isPreparing).orElse(true)) {
+            process.later(ASK_AGAIN, () -> prepare(process, leaving, logIndex, left - 1));
+        } else if (departure.isPresent() && departure.get().losses().isEmpty() && !isRemoving) {
+            isRemoving = true;
+            requireMajorityWithout(process, leaving);
+            var _ = process.consensus().change(new MemberChange(leaving.member(), MemberChange.Standing.GONE));
+            awaitRemoval(leaving, ASKED_MAX);
+        } else {
+            simulation.tell(leaving, "stays a member", departure.map(Departure::losses));
+        }
+    }
+
+    private void requireMajorityWithout(SimulatedProcess process, SimulatedMachine leaving) {
+        List<Member> staying = process.members().voters().stream()
+                .filter(one -> !one.equals(leaving.member()))
+                .toList();
+        long heard = staying.stream()
+                .filter(one -> simulation.log().isTogether(process.machine().member(), one))
+                .count();
+        if (heard <= staying.size() / 2) {
+            simulation.violation("node " + leaving.number() + " leaves with the majority");
+        }
+    }
+
+    private void awaitRemoval(SimulatedMachine leaving, int left) {
+        if (!simulation.log().membersAt(simulation.log().lastIndex()).contains(leaving.member())) {
+            simulation.tell(leaving, "is removed", "");
+            Set<Content.File> before = held();
+            leaving.remove();
+            before.removeAll(held());
+            before.forEach(
+                    lost -> simulation.violation("node " + leaving.number() + " leaves with the last copy of " + lost));
+            isRemoving = false;
+        } else if (left > 0) {
+            simulation.time().after(ASK_AGAIN, () -> awaitRemoval(leaving, left - 1));
+        } else {
+            isRemoving = false;
+        }
+    }
+
+    /// The confirmed contents that are on the disk of a member, or in its memory.
+    private Set<Content.File> held() {
+        Set<Digest> there = new HashSet<>();
+        for (SimulatedMachine machine : simulation.machines()) {
+            Oracle.eachFile(
+                    machine.disk().top(),
+                    RelativePath.ROOT,
+                    (_, inode) -> there.add(simulation.ledger().digests().of(inode)));
+        }
+        return confirmed.stream()
+                .filter(one -> there.contains(one.digest())
+                        || simulation.machines().stream()
+                                .map(SimulatedMachine::process)
+                                .anyMatch(process -> process != null
+                                        && process.contents().inline().get(one.digest()) != null))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    // --- at the end ---
+
+    void judge() {
+        List<SimulatedProcess> servers = simulation.machines().stream()
+                .filter(machine -> !machine.isWitness())
+                .map(SimulatedMachine::process)
+                .filter(Objects::nonNull)
+                .toList();
+        for (SimulatedProcess server : servers) {
+            requireNothingStaged(server.machine());
+            HolderCount count = server.upkeep().holders();
+            if (!count.isComplete() || count.few() > 0) {
+                simulation.violation("node " + server.machine().number() + " still counts: " + count);
+            }
+        }
+        for (Content.File content : confirmed) {
+            long holders =
+                    servers.stream().filter(server -> holds(server, content)).count();
+            // Whether a content may be gone is for the oracle to say.
+            if (holders > 0 && holders <= servers.size() / 2 && isNamed(servers.getFirst(), content)) {
+                simulation.violation("confirmed, but on " + holders + " of " + servers.size() + " servers: " + content);
+            }
+        }
+    }
+
+    private static boolean isNamed(SimulatedProcess server, Content.File content) {
+        return server.catalog().walk(view -> {
+            List<Content> named = new ArrayList<>();
+            view.forEachEntry(entry -> named.add(entry.content()));
+            view.forEachHistory(lines ->
+                    lines.forEach(line -> line.state().ifPresent(state -> named.add(state.content()))));
+            return named.contains(content);
+        });
+    }
+
+    private static boolean holds(SimulatedProcess server, Content.File content) {
+        try {
+            return server.contents().has(content.digest());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private void requireNothingStaged(SimulatedMachine machine) {
+        Set<Name> staged = machine.disk()
+                .there(machine.state(), ContentStore.STAGED)
+                .children
+                .keySet();
+        // An ignored file may keep an entry from being placed.
+        if (!staged.isEmpty() && !simulation.hasRules()) {
+            simulation.violation("node " + machine.number() + " keeps in staged/: " + staged);
+        }
+    }
+}

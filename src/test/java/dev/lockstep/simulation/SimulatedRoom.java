@@ -1,0 +1,63 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.folder.FreeSpace;
+import dev.lockstep.model.Limits;
+import dev.lockstep.model.Name;
+import dev.lockstep.model.RelativePath;
+
+/// The free space on the disk of a machine. Writes never fail here: a node that takes the spare of its log with a
+/// content that it receives violates a guarantee.
+final class SimulatedRoom {
+    private static final long DISK_BYTES = 1L << 40;
+    private static final long SPARE_BYTES = 64L << 20;
+    private static final long UNLIMITED = DISK_BYTES / 2;
+
+    private final SimulatedMachine machine;
+    /// For staged contents that travel beside the log.
+    private long limitBytes = UNLIMITED;
+
+    SimulatedRoom(SimulatedMachine machine) {
+        this.machine = machine;
+    }
+
+    void limit(long freeBytes) {
+        limitBytes = stagedBytes() + freeBytes;
+    }
+
+    void unlimit() {
+        limitBytes = UNLIMITED;
+    }
+
+    boolean isLimited() {
+        return limitBytes != UNLIMITED;
+    }
+
+    /// The history is not counted, so that no version is pruned that the oracle asks for.
+    FreeSpace free() {
+        return new FreeSpace(
+                DISK_BYTES,
+                SPARE_BYTES + (isLimited() ? Math.max(0, limitBytes - stagedBytes()) : UNLIMITED),
+                1L << 20,
+                1L << 19);
+    }
+
+    /// Whether a write of the node to a file has taken a part of the spare.
+    boolean isOverdrawnBy(RelativePath written, SimulatedDisk.Inode inode) {
+        return isLimited()
+                && isReceived(written.name(), inode)
+                && written.parent().equals(ContentStore.STAGED)
+                && stagedBytes() > limitBytes;
+    }
+
+    private long stagedBytes() {
+        return machine.disk().there(machine.state(), ContentStore.STAGED).children.values().stream()
+                .filter(file -> isReceived(file.name, file.inode))
+                .mapToLong(file -> file.inode.bytes.length)
+                .sum();
+    }
+
+    private static boolean isReceived(Name name, SimulatedDisk.Inode inode) {
+        return name.toString().startsWith("01") && inode.bytes.length > Limits.INLINE_BYTES_MAX;
+    }
+}
