@@ -194,9 +194,13 @@ final class Arrangement {
                             .map(trees.disk()::item)
                             .filter(Objects::nonNull)
                             .toList();
-                    return above.stream().anyMatch(one -> isClaimed(one.spot()))
+                    return above.stream().anyMatch(this::isToBeExchanged)
                             && above.stream().noneMatch(this::isInTheWay);
                 });
+    }
+
+    private boolean isToBeExchanged(Item directory) {
+        return isClaimed(directory.spot()) && (trees.isAlive(directory) || isDeleted(directory));
     }
 
     private boolean isInTheWay(Item directory) {

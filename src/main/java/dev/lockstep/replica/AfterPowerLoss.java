@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.model.Digest;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -216,14 +217,14 @@ final class AfterPowerLoss {
         observation.refresh(item.inode());
     }
 
-    /// Links content that no revision has to a new name: it is proposed as a new file.
+    /// Gives content that no revision has a new name: it is proposed as a new file or symlink.
     private void keep(Item item, IndexRecord record, RelativePath path) {
-        if (!(item.content() instanceof Content.File file) || file.sizeBytes() == 0 || file.equals(record.content())) {
-            return;
-        }
         try {
-            Name name = Name.of("recovered-" + file.digest().toString().substring(2, 10));
-            folder.link(path, folder, path.parent().child(name));
+            if (item.content() instanceof Content.File file && file.sizeBytes() > 0 && !file.equals(record.content())) {
+                folder.link(path, folder, recovered(path, file.digest()));
+            } else if (item.content() instanceof Content.Symlink link && !link.equals(record.content()) && !isRevision(link, record.id(), path, item.stamp())) {
+                folder.symlink(link.target(), recovered(path, Digest.of(link.target())));
+            }
         } catch (IOException refused) {
             // The content becomes history when the right revision is placed.
             log.atWarn()
@@ -231,6 +232,15 @@ final class AfterPowerLoss {
                     .addKeyValue("cause", refused.toString())
                     .log("recovered content not linked to a new name");
         }
+    }
+
+    private static RelativePath recovered(RelativePath path, Digest digest) {
+        return path.parent().child(Name.of("recovered-" + digest.toString().substring(2, 10)));
+    }
+
+    private boolean isRevision(Content.Symlink link, EntryId id, RelativePath path, Stamp stamp) {
+        return revisions(id, path, stamp).stream()
+                .anyMatch(revision -> revision.state().filter(state -> state.content().equals(link)).isPresent());
     }
 
     // --- revisions ---
