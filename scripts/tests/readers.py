@@ -19,7 +19,7 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-from random_troubles import PROGRAM, Network, run
+from servers import PROGRAM, Network, run
 from two_servers import MEGABYTE, until
 
 READERS, FILES = (int(number) for number in (sys.argv[1:] + ["10", "10000"][len(sys.argv) - 1:]))

@@ -20,7 +20,7 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
-from random_troubles import NAME_SERVER, Network, Server, await_same, editing, run
+from servers import NAME_SERVER, Network, Server, await_same, editing, run
 
 MEGABYTE = 1 << 20
 

@@ -100,7 +100,11 @@ public final class HistoryKeeper {
     /// @return the pause before the next call
     public Duration work() throws InterruptedException {
         try {
-            if (parts.clock().getAsLong() - pruneAtNanos >= 0 || pruner.isRoomShrinking()) {
+            boolean isRoomBack = pruner.isRoomBack();
+            if (isRoomBack) {
+                redundancy.countAnew();
+            }
+            if (isRoomBack || parts.clock().getAsLong() - pruneAtNanos >= 0 || pruner.isRoomShrinking()) {
                 prune();
             }
             return redundancy.round() ? BEHIND_PAUSE : PAUSE;

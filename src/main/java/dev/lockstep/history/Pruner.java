@@ -119,6 +119,13 @@ final class Pruner implements Room.Maker {
         return now.bytes() <= before.bytes() / 2 || now.files() <= before.files() / 2;
     }
 
+    /// Whether free space has doubled since the last call, so that contents that had to be removed may fit again.
+    boolean isRoomBack() throws IOException {
+        Room now = store.room();
+        Room before = last.room();
+        return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
+    }
+
     @Override
     public boolean make(long bytes) throws IOException {
         try {

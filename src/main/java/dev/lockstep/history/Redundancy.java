@@ -106,6 +106,10 @@ public final class Redundancy {
         return pass != null && pass.isIdle() && !parts.store().files().hasLost();
     }
 
+    void countAnew() {
+        pass = null;
+    }
+
     /// @return whether more work is waiting
     boolean round() throws IOException, InterruptedException {
         Keepers keepers = keepers();

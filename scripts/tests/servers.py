@@ -1,15 +1,6 @@
-#!/usr/bin/env python3
-"""Troubles three servers at random while files and whole trees are edited on all of them, and checks that nothing is lost.
+"""Servers for the scripts beside this one: network namespaces of this machine with disks of their own, and programs that
+edit files on them."""
 
-    sudo scripts/tests/random_troubles.py [ROUNDS [SEED]]
-
-The servers are network namespaces of this machine and know each other by name. Each round has one trouble: a server is
-killed, interrupted twice, stands still, is cut off from the others or put back to an older disk; all are cut off from
-each other; a name server is silent while a server restarts. After it, all folders have to be the same, with every last
-edit, within 10 seconds. Exit status 0 means that they were, each time; otherwise what the servers wrote is kept.
-"""
-
-import contextlib
 import math
 import os
 import random
@@ -17,7 +8,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 
@@ -25,10 +15,8 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 PROGRAM = os.environ.get("LOCKSTEP", os.path.join(HERE, "..", "..", "lockstep"))
 SERVERS = (1, 2, 3)
 NAME_SERVER = 4
-SAME_WITHIN_SECONDS = 10
 TREES = 3
 FILE_BYTES_MAX = 4 << 20
-NAMES = "127.0.0.1 localhost\n" + "".join(f"10.9.0.{i} srv{i}\n" for i in SERVERS)
 
 
 def run(*words):
@@ -62,12 +50,13 @@ def office_share(chance):
 class Network:
     """A switch, a namespace for each server, and a name server that never answers."""
 
-    def __init__(self):
+    def __init__(self, hosts=SERVERS):
+        self.hosts = hosts
         self.name = f"lktr{os.getpid()}"
         run("ip", "netns", "add", self.name)
         run("ip", "-n", self.name, "link", "add", "hub", "type", "bridge")
         run("ip", "-n", self.name, "link", "set", "hub", "up")
-        for i in (*SERVERS, NAME_SERVER):
+        for i in (*hosts, NAME_SERVER):
             space = self.space(i)
             os.makedirs(f"/etc/netns/{space}")
             with open(f"/etc/netns/{space}/resolv.conf", "w") as file:
@@ -92,15 +81,16 @@ class Network:
         run("ip", "-n", self.name, "link", "set", link, "up" if is_up else "down")
 
     def names_are_known(self, are_known):
-        for i in SERVERS:
+        names = "".join(f"10.9.0.{i} srv{i}\n" for i in self.hosts) if are_known else ""
+        for i in self.hosts:
             # In place: what a process sees is mounted from this file.
             with open(f"/etc/netns/{self.space(i)}/hosts", "w") as file:
-                file.write(NAMES if are_known else "127.0.0.1 localhost\n")
+                file.write("127.0.0.1 localhost\n" + names)
 
     def close(self):
         self.silent.kill()
         self.silent.wait()
-        for i in (*SERVERS, NAME_SERVER):
+        for i in (*self.hosts, NAME_SERVER):
             subprocess.run(["ip", "netns", "del", self.space(i)])
             shutil.rmtree(f"/etc/netns/{self.space(i)}", ignore_errors=True)
         subprocess.run(["ip", "netns", "del", self.name])
@@ -109,7 +99,7 @@ class Network:
 class Server:
     """A node, and a program that edits files of its own in the folder all the time."""
 
-    def __init__(self, network, home, number):
+    def __init__(self, network, home, number, disk_size="2G"):
         self.space = network.space(number)
         self.program = PROGRAM
         self.number = number
@@ -120,15 +110,15 @@ class Server:
         self.edits = 0
         self.may_edit = threading.Lock()
         self.disk = self.home + ".disk"
-        run("truncate", "--size=2G", self.disk)
-        run("mkfs.ext4", "-q", "-F", self.disk)
+        run("truncate", f"--size={disk_size}", self.disk)
+        run("mkfs.ext4", "-q", "-F", "-m0", "-Jsize=16", "-Elazy_itable_init=1,lazy_journal_init=1,nodiscard", self.disk)
         os.makedirs(self.home)
         self.mount()
         os.makedirs(self.folder)
         self.log = open(self.home + ".log", "ab")
 
     def mount(self):
-        run("mount", "-o", "loop", self.disk, self.home)
+        run("mount", "-o", "loop,noinit_itable", self.disk, self.home)
 
     def unmount(self):
         run("umount", self.home)
@@ -243,90 +233,6 @@ class Server:
         return found
 
 
-class Troubles:
-    def __init__(self, network, servers, chance):
-        self.network, self.servers, self.chance = network, servers, chance
-
-    def kinds(self):
-        return [self.killed, self.interrupted_twice, self.all_killed, self.stands_still, self.cut_off, self.all_cut_off,
-                self.older_disk, self.silent_name_server]
-
-    def one(self):
-        return self.chance.choice(self.servers)
-
-    def pause(self, most=4.0):
-        time.sleep(self.chance.uniform(0.2, most))
-
-    def killed(self):
-        server = self.one()
-        server.end(signal.SIGKILL)
-        self.pause()
-        server.start("node")
-
-    def interrupted_twice(self):
-        server = self.one()
-        server.end(signal.SIGINT, signal.SIGINT)
-        self.pause()
-        server.start("node")
-
-    def all_killed(self):
-        for server in self.servers:
-            server.end(signal.SIGKILL)
-        self.pause()
-        for server in self.servers:
-            server.start("node")
-
-    def stands_still(self):
-        server = self.one()
-        server.signal(signal.SIGSTOP)
-        self.pause(8)
-        server.signal(signal.SIGCONT)
-
-    def cut_off(self):
-        link = f"port{self.one().number}"
-        self.network.connect(link, False)
-        self.pause(12)
-        self.network.connect(link, True)
-
-    def all_cut_off(self):
-        self.network.connect("hub", False)
-        self.pause(12)
-        self.network.connect("hub", True)
-
-    def older_disk(self):
-        """As an image of a virtual machine that is put back."""
-        server = self.one()
-        with contextlib.ExitStack() as others:
-            for other in self.servers:
-                (server.may_edit.acquire() if other is server else others.enter_context(other.may_edit))
-            await_same(self.servers)
-        try:
-            server.end(signal.SIGKILL)
-            server.unmount()
-            run("cp", "--sparse=always", server.disk, server.disk + ".image")
-            server.mount()
-            server.start("node")
-            server.await_ready()
-            self.pause()
-            server.end(signal.SIGTERM)
-            server.unmount()
-            os.rename(server.disk + ".image", server.disk)
-            server.mount()
-            server.start("node")
-            # Until then the log wins, also over what somebody deletes.
-            server.await_ready()
-        finally:
-            server.may_edit.release()
-
-    def silent_name_server(self):
-        self.network.names_are_known(False)
-        server = self.one()
-        server.end(signal.SIGKILL)
-        self.pause()
-        self.network.names_are_known(True)
-        server.start("node")
-
-
 def differences(servers):
     expected = {name: text for server in servers for name, text in server.expected.items()}
     told = []
@@ -357,57 +263,3 @@ def editing(server, seed, is_over):
         else:
             server.edit(chance)
         time.sleep(chance.uniform(0.02, 0.2))
-
-
-def main():
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 20
-    seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 30)
-    print(f"{rounds} rounds, seed {seed}")
-    home = tempfile.mkdtemp(prefix="lockstep-troubles.")
-    network = Network()
-    servers = [Server(network, home, i) for i in SERVERS]
-    late = 0
-    try:
-        for server in servers:
-            words = ["init"]
-            if server.number > 1:
-                words = servers[0].ask("invite").stdout.strip().split()[1:] + ["--yes"]
-            server.start(*words, "--id", f"srv{server.number}", "--folder", server.folder, "--listen",
-                         f"srv{server.number}:8001")
-            server.await_ready()
-        while sum(1 for line in servers[0].ask("members").stdout.splitlines() if "votes" in line) < 3:
-            time.sleep(0.3)
-        troubles = Troubles(network, servers, random.Random(seed))
-        for number in range(1, rounds + 1):
-            is_over = threading.Event()
-            threads = [threading.Thread(target=editing, args=(server, seed + 10 * number + server.number, is_over))
-                       for server in servers]
-            for thread in threads:
-                thread.start()
-            trouble = troubles.chance.choice(troubles.kinds())
-            trouble()
-            is_over.set()
-            for thread in threads:
-                thread.join()
-            took = await_same(servers)
-            late += took > SAME_WITHIN_SECONDS
-            print(f"{number:4} {trouble.__name__:20} same after {took:5.1f} s,"
-                  f" {sum(server.edits for server in servers)} edits", flush=True)
-    except BaseException:
-        print(f"kept for a look: {home}", file=sys.stderr)
-        raise
-    finally:
-        for server in servers:
-            if hasattr(server, "process"):
-                server.process.kill()
-                server.process.wait()
-        network.close()
-        for server in servers:
-            server.unmount()
-    shutil.rmtree(home)
-    if late:
-        sys.exit(f"{late} of {rounds} rounds took more than {SAME_WITHIN_SECONDS} s")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,0 +1,486 @@
+#!/usr/bin/env python3
+"""Troubles real servers while programs write on all of them, and checks everything that `sync` has confirmed.
+
+    sudo scripts/tests/soak.py [--minutes 20] [--seed N] [--witness] [--troubles NAME,...]
+    sudo scripts/tests/soak.py --away [--minutes 60]
+
+There are three servers, two of them with a second folder, and a reader; with --witness two servers, a witness and a
+reader. Each round has one trouble. After it all nodes come to rest, no content has too few holders, every folder is as it
+was written, and any server gives the confirmed bytes of each path at its log index. In the end `staged/` is empty, and
+`verify --deep` finds nothing. With --away, one of two servers is off while a log grows, and the state directory must not.
+
+Everything runs in namespaces of its own. Exit status 0 means that all held; otherwise the logs of the nodes are kept,
+and with LOCKSTEP_KEEP_DISKS=1 the images of their disks.
+"""
+
+import argparse
+import contextlib
+import fcntl
+import os
+import random
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import urllib.parse
+from collections.abc import Callable, Iterator
+
+sys.dont_write_bytecode = True
+from servers import Network, Server, run
+from writers import MEGABYTE, Confirmed, Folder, Writer
+
+HOSTS = (1, 2, 3, 5, 6)
+FIRST, SECOND = "shared", "photos"
+EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
+MEMORY_BYTES_MAX = 600 * MEGABYTE
+AWAY_BYTES_MAX = 16 * MEGABYTE
+EARLIER_STATES_READ = 40
+BEGAN = time.monotonic()
+
+
+def say(text: str) -> None:
+    print(f"{time.monotonic() - BEGAN:6.0f} s  {text}", flush=True)
+
+
+def until(fact: str, holds: Callable[[], object], seconds: float = 240) -> None:
+    deadline = time.monotonic() + seconds
+    while not holds():
+        if time.monotonic() > deadline:
+            raise AssertionError(f"not within {seconds} s: {fact}")
+        time.sleep(0.5)
+
+
+def bytes_below(directory: str) -> int:
+    return int(subprocess.run(["du", "-sB1", directory], capture_output=True, text=True).stdout.split()[0])
+
+
+class Machine(Server):
+    def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
+        super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "16G")
+        self.name, self.role = name, role
+        self.folders: dict[str, Folder] = {}
+        self.writers: list[Writer] = []
+
+    def set_up(self, folder: str, *words: str) -> None:
+        self.folders[folder] = Folder(os.path.join(self.home, folder))
+        done = self.ask(*words, "--no-start", "--id", self.name, "--folder", self.folders[folder].path,
+                        "--listen", f"srv{self.number}:{8000 + len(self.folders)}")
+        assert done.returncode == 0, done.stderr
+
+    def runs(self) -> bool:
+        return self.process.poll() is None
+
+    def has_joined(self) -> bool:
+        def is_member(folder: Folder) -> bool:
+            answer = folder.ask("/v1/members")
+            return answer.get("hasJoined") and any(
+                one["node"] == self.name and (one["votes"] or self.role == "reader") for one in answer["members"])
+        return all(is_member(folder) for folder in self.folders.values())
+
+    def is_up(self) -> bool:
+        return all(folder.request("/readyz")[0] == 200 for folder in self.folders.values())
+
+    def lose_power(self) -> None:
+        """From now on the disk takes nothing, and what was not synced is lost."""
+        disk = os.open(self.home, os.O_RDONLY)
+        fcntl.ioctl(disk, EXT4_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
+        os.close(disk)
+
+    def release_disk(self) -> None:
+        until("the disk is free", lambda: subprocess.run(["umount", self.home], capture_output=True).returncode == 0, 60)
+
+    def boot(self) -> None:
+        self.mount()
+        self.environment["LOCKSTEP_JAVA_OPTS"] = f"{os.environ.get('LOCKSTEP_JAVA_OPTS', '')} -Dlockstep.bootId={time.time_ns()}"
+        self.start("node")
+
+    def peak_bytes(self) -> int:
+        with open(f"/proc/{self.process.pid}/status") as status:
+            return next(int(line.split()[1]) << 10 for line in status if line.startswith("VmHWM"))
+
+
+class Site:
+    """The machines, the programs on them, and the oracle."""
+
+    def __init__(self, home: str, seed: int) -> None:
+        self.home, self.chance, self.network = home, random.Random(seed), Network(HOSTS)
+        self.machines: list[Machine] = []
+        self.writers: list[Writer] = []
+        self.ledgers: dict[str, list[Confirmed]] = {FIRST: [], SECOND: []}
+        self.checked = {FIRST: 0, SECOND: 0}
+        self.built = self.reads = self.peak_bytes = 0
+        self.is_writing = threading.Event()
+        self.failures: list[BaseException] = []
+
+    def having(self, folder: str, *roles: str) -> list[Machine]:
+        return [one for one in self.machines if folder in one.folders and one.role in roles]
+
+    def build(self, role: str, name: str = "") -> Machine:
+        self.built += 1
+        host = min(set(HOSTS) - {one.number for one in self.machines})
+        self.machines.append(Machine(self.network, self.home, host, name or f"{role}{self.built}", role))
+        return self.machines[-1]
+
+    def add(self, role: str, folders: tuple[str, ...] = (FIRST,), name: str = "") -> Machine:
+        """Founds the folders, or joins them. The machine may not have its place yet."""
+        members = {folder: self.having(folder, "server")[:1] for folder in folders}
+        machine = self.build(role, name)
+        for folder in folders:
+            words = ["init"]
+            for member in members[folder]:
+                answer = self.order(member.folders[folder], "invite")
+                words = [*answer["command"].split()[1:4], "--yes", *([] if role == "server" else [f"--{role}"])]
+            machine.set_up(folder, *words)
+        machine.start("node")
+        return machine
+
+    def admit(self, *machines: Machine) -> None:
+        for machine in machines:
+            until(f"{machine.name} has joined", lambda: machine.has_joined() and machine.is_up())
+            for folder in machine.folders if machine.role == "server" else ():
+                machine.writers.append(self.employ(machine.folders[folder], self.ledgers[folder]))
+
+    @staticmethod
+    def order(folder: Folder, verb: str, node: str = "") -> dict:
+        answer: dict = {}
+        until(f"members {verb} {node}", lambda: answer.update(folder.ask(f"/v1/members/{verb}", {"node": node}, 120))
+              or answer.get("done") or " is no member;" in answer.get("error", "") or say(f"  {verb}: {answer}"))
+        assert not answer.get("givenUp"), answer
+        return answer
+
+    def discard(self, machine: Machine) -> None:
+        for writer in machine.writers:
+            writer.is_retired = True
+        machine.end(signal.SIGKILL)
+        machine.release_disk()
+        os.remove(machine.disk)
+        self.machines.remove(machine)
+
+    # --- programs ---
+
+    def employ(self, folder: Folder, ledger: list[Confirmed]) -> Writer:
+        writer = Writer(folder, f"writer{len(self.writers)}", self.chance.randrange(1 << 30), ledger)
+        self.writers.append(writer)
+        for step, pause in ((writer.work, 1.0), (writer.append, 0.4)):
+            threading.Thread(target=self.repeat, args=(writer, step, pause), daemon=True).start()
+        return writer
+
+    def repeat(self, writer: Writer, step: Callable[[], None], pause: float) -> None:
+        try:
+            while not writer.is_retired and self.is_writing.wait():
+                step()
+                time.sleep(random.uniform(0.3, 1.7) * pause)
+        except BaseException as failure:
+            self.failures.append(failure)
+
+    @contextlib.contextmanager
+    def confirmed(self, *machines: Machine) -> Iterator[None]:
+        """The programs of these machines wait, with all their changes confirmed."""
+        with contextlib.ExitStack() as pauses:
+            for writer in (writer for machine in machines for writer in machine.writers):
+                pauses.enter_context(writer.paused())
+                until(f"sync in {writer.folder.path}", lambda: writer.confirm(30))
+            yield
+
+    # --- the oracle ---
+
+    def is_at_rest(self, folder: str) -> bool:
+        for machine in self.machines:
+            assert machine.runs(), f"{machine.name} has ended"
+        states = [one.folders[folder].ask("/v1/status") for one in self.having(folder, "server", "witness", "reader")]
+        return len({state.get("appliedIndex") for state in states}) <= 1 and all(
+            state.get("inSync") and not state["holders"]["tooFew"] and not state["holders"]["isCounting"] for state in states)
+
+    @contextlib.contextmanager
+    def at_rest(self) -> Iterator[None]:
+        with self.confirmed(*self.machines):
+            for folder in self.ledgers:
+                until(f"{folder} is at rest", lambda: self.is_at_rest(folder))
+            yield
+
+    def differences(self, folder: str) -> list[str]:
+        expected = {path: digest for writer in self.writers if writer.ledger is self.ledgers[folder]
+                    for path, digest in writer.expected().items()}
+        return [f"{machine.name}: {path}" for machine in self.having(folder, "server", "reader")
+                for path, _ in sorted(machine.folders[folder].digests().items() ^ expected.items())]
+
+    def read(self, folder: str, states: list[Confirmed]) -> None:
+        for state in states:
+            server = self.chance.choice(self.having(folder, "server"))
+            status, content = server.folders[folder].request(f"/v1/files/{urllib.parse.quote(state.path)}?at={state.index}", seconds=120)
+            self.reads += 1
+            assert state.is_shown_by(status, content), f"{server.name} answers {status} {content[:200]!r} for {state}"
+
+    def judge_round(self) -> None:
+        with self.at_rest():
+            for failure in self.failures:
+                raise failure
+            for folder, ledger in self.ledgers.items():
+                with contextlib.suppress(AssertionError):
+                    until("the reader has undone its changes", lambda: not self.differences(folder), 20)
+                assert not (found := self.differences(folder)), f"not as written: {found[:10]}"
+                earlier, new = ledger[:self.checked[folder]], ledger[self.checked[folder]:]
+                self.read(folder, new + self.chance.sample(earlier, min(len(earlier), EARLIER_STATES_READ)))
+                self.checked[folder] = len(ledger)
+            self.peak_bytes = max(self.peak_bytes, *(machine.peak_bytes() for machine in self.machines))
+
+    def judge_end(self) -> None:
+        self.is_writing.clear()
+        with self.at_rest():
+            for name in self.ledgers:
+                for server in self.having(name, "server")[:1]:
+                    report = server.folders[name].ask("/v1/verify", {"deep": True, "timeoutMillis": 200_000}, 240)
+                    assert report.get("same") and not any(one["damaged"] for one in report["deep"]), report
+                for machine in self.having(name, "server", "reader"):
+                    staged = os.path.join(machine.folders[name].state, "staged")
+                    until(f"{staged} is empty", lambda: all(one.endswith(".begun") for one in os.listdir(staged)), 120)
+        assert self.peak_bytes < MEMORY_BYTES_MAX, f"a node has needed {self.peak_bytes // MEGABYTE} MB"
+
+
+class Troubles:
+    """Each public method is one trouble, which is over when it returns."""
+
+    def __init__(self, site: Site) -> None:
+        self._site, self._chance = site, site.chance
+
+    def _one(self, machines: list[Machine] | None = None) -> Machine:
+        machine = self._chance.choice(machines or self._site.machines)
+        say(f"  on {machine.name}")
+        return machine
+
+    def _pause(self, most: float) -> None:
+        time.sleep(self._chance.uniform(1, most))
+
+    def _restart(self, machines: list[Machine], *signals: int) -> None:
+        for machine in machines:
+            machine.end(*signals)
+        self._pause(8)
+        for machine in machines:
+            machine.start("node")
+
+    def _cut(self, link: str, most: float) -> None:
+        self._site.network.connect(link, False)
+        self._pause(most)
+        self._site.network.connect(link, True)
+
+    def _lose_power(self, machines: list[Machine]) -> None:
+        with self._site.confirmed(*machines):
+            for step in (lambda one: one.signal(signal.SIGSTOP), Machine.lose_power, lambda one: one.end(signal.SIGKILL),
+                         Machine.release_disk, Machine.boot):
+                for machine in machines:
+                    step(machine)
+            until("they are up", lambda: all(machine.is_up() for machine in machines))
+
+    def _dispensable(self) -> Machine:
+        """The second folder has two members, which both have to stay."""
+        return self._one([one for one in self._site.machines if SECOND not in one.folders])
+
+    def _other_server(self, machine: Machine) -> Folder:
+        return self._chance.choice([one for one in self._site.having(FIRST, "server") if one is not machine]).folders[FIRST]
+
+    def killed(self) -> None:
+        self._restart([self._one()], signal.SIGKILL)
+
+    def interrupted_twice(self) -> None:
+        self._restart([self._one()], signal.SIGINT, signal.SIGINT)
+
+    def all_killed(self) -> None:
+        self._restart(self._site.machines, signal.SIGKILL)
+
+    def killed_in_turn(self) -> None:
+        """The first one returns only when the second one has gone."""
+        first, second = self._chance.sample(self._site.having(FIRST, "server"), 2)
+        first.end(signal.SIGKILL)
+        self._pause(10)
+        second.end(signal.SIGKILL)
+        first.start("node")
+        self._pause(15)
+        second.start("node")
+
+    def frozen(self) -> None:
+        machine = self._one()
+        machine.signal(signal.SIGSTOP)
+        self._pause(20)
+        machine.signal(signal.SIGCONT)
+
+    def cut_off(self) -> None:
+        self._cut(f"port{self._one().number}", 20)
+
+    def all_cut_off(self) -> None:
+        self._cut("hub", 12)
+
+    def flapping(self) -> None:
+        for _ in range(5):
+            self._cut(f"port{self._chance.choice(self._site.machines).number}", 4)
+
+    def silent_name_server(self) -> None:
+        machine = self._one()
+        self._site.network.names_are_known(False)
+        machine.end(signal.SIGKILL)
+        self._pause(4)
+        self._site.network.names_are_known(True)
+        machine.start("node")
+
+    def full_disk(self) -> None:
+        """Other programs leave the node less than its spare, so it takes no large file and prunes its history."""
+        machine, filler = self._one(), "filler"
+        with contextlib.ExitStack() as pauses:
+            with self._site.at_rest():
+                pauses.enter_context(self._site.confirmed(machine))
+                run("fallocate", "-l", str(shutil.disk_usage(machine.home).free - 50 * MEGABYTE), os.path.join(machine.home, filler))
+            self._pause(20)
+            os.remove(os.path.join(machine.home, filler))
+
+    def power_loss(self) -> None:
+        self._lose_power([self._one()])
+
+    def power_loss_everywhere(self) -> None:
+        self._lose_power(self._site.machines)
+
+    def restart_and_reboot(self) -> None:
+        """Of a server with two folders, if there is one, beside two busy loops."""
+        machine = self._one(self._site.having(SECOND, "server"))
+        loops = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(2)]
+        self._restart([machine], signal.SIGTERM)
+        until("it is up", machine.is_up)
+        with contextlib.ExitStack() as pauses:
+            for writer in machine.writers:
+                pauses.enter_context(writer.paused())
+            machine.end(signal.SIGTERM)
+            machine.release_disk()
+            machine.boot()
+        with self._site.confirmed(machine):
+            for loop in loops:
+                loop.kill()
+                loop.wait()
+
+    def older_disk(self) -> None:
+        """As an image of a virtual machine that is put back."""
+        machine = self._one(self._site.having(FIRST, "server"))
+        with self._site.confirmed(machine):
+            machine.end(signal.SIGKILL)
+            machine.release_disk()
+            run("cp", "--sparse=always", machine.disk, machine.disk + ".image")
+            machine.mount()
+            machine.start("node")
+            until("it is up", machine.is_up)
+            self._pause(4)
+            with self._site.at_rest():
+                machine.end(signal.SIGTERM)
+                machine.release_disk()
+                os.rename(machine.disk + ".image", machine.disk)
+                machine.boot()
+            until("it is up", machine.is_up)
+
+    def replaced(self) -> None:
+        machine = self._dispensable()
+        with self._site.at_rest():
+            self._site.discard(machine)
+        self._pause(6)
+        self._site.order(self._other_server(machine), "replace", machine.name)
+        self._site.admit(self._site.add(machine.role, name=machine.name))
+
+    def exchanged(self) -> None:
+        """A new machine joins, and an old one is removed at once. A cluster has one witness at most."""
+        machine = self._dispensable()
+        member = self._other_server(machine)
+        if machine.role != "witness":
+            self._site.admit(self._site.add(machine.role))
+        with self._site.confirmed(machine):
+            self._site.order(member, "remove", machine.name)
+            until(f"{machine.name} ends", lambda: not machine.runs(), 90)
+            self._site.discard(machine)
+        if machine.role == "witness":
+            self._site.admit(self._site.add(machine.role))
+
+
+def scribble(site: Site) -> None:
+    """Changes files on the readers, which have to undo that."""
+    for reader in site.having(FIRST, "reader"):
+        paths = sorted(reader.folders[FIRST].digests())
+        for path in random.sample(paths, min(2, len(paths))):
+            with contextlib.suppress(FileNotFoundError), open(os.path.join(reader.folder, path), "r+b") as file:
+                file.write(b"written on a reader")
+
+
+def soak(site: Site, options: argparse.Namespace) -> None:
+    folders = (FIRST,) if options.witness else (FIRST, SECOND)
+    site.admit(site.add("server", folders))
+    site.admit(site.add("server", folders), site.add("witness" if options.witness else "server"), site.add("reader"))
+    names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]
+    troubles, left, rounds = Troubles(site), [], 0
+    site.is_writing.set()
+    # Named troubles run once at least, however slow the machine is.
+    while time.monotonic() - BEGAN < 60 * options.minutes or rounds < (len(names) if options.troubles else 1):
+        left = left or (list(names) if options.troubles else site.chance.sample(names, len(names)))
+        rounds += 1
+        say(f"round {rounds}: {left[0]}")
+        time.sleep(site.chance.uniform(1, 4))
+        scribble(site)
+        getattr(troubles, left.pop(0))()
+        time.sleep(site.chance.uniform(1, 3))
+        site.judge_round()
+    site.judge_end()
+    say(f"{rounds} rounds, {sum(writer.changes for writer in site.writers)} changes,"
+        f" {sum(map(len, site.ledgers.values()))} confirmed states, {site.reads} reads, at most {site.peak_bytes // MEGABYTE} MB of memory")
+
+
+def away(site: Site, options: argparse.Namespace) -> None:
+    site.admit(first := site.add("server"))
+    site.admit(second := site.add("server"))
+    writer, state = first.writers[0], first.folders[FIRST].state
+    writer.append()
+    with site.at_rest():
+        second.end(signal.SIGTERM)
+    before, most = bytes_below(state), 0
+    while time.monotonic() - BEGAN < 60 * options.minutes:
+        for _ in range(20):
+            writer.append()
+            time.sleep(0.5)
+        most = max(most, bytes_below(state) - before)
+        assert most < AWAY_BYTES_MAX, f"the state directory has grown by {most // MEGABYTE} MB"
+    say(f"the log has {len(writer.lines) / MEGABYTE:.0f} MB; the state directory has grown by {most / MEGABYTE:.1f} MB at most")
+    second.start("node")
+    site.judge_round()
+    site.judge_end()
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--minutes", type=float, default=20)
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
+    parser.add_argument("--troubles", default="", help="in this order")
+    parser.add_argument("--witness", action="store_true")
+    parser.add_argument("--away", action="store_true")
+    options = parser.parse_args()
+    if os.getpid() != 1:
+        os.execvp("unshare", ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", sys.executable, *sys.argv])
+    # The nodes have mount namespaces of their own, from which an unmounted disk has to go, too.
+    run("mount", "--make-rshared", "/")
+    for directory in ("/run/netns", "/etc/netns"):
+        os.makedirs(directory, exist_ok=True)
+        run("mount", "-t", "tmpfs", "none", directory)
+    say(f"seed {options.seed}")
+    home = tempfile.mkdtemp(prefix="lockstep-soak.")
+    site = Site(home, options.seed)
+    try:
+        (away if options.away else soak)(site, options)
+    except BaseException:
+        for machine in site.machines:
+            for folder in machine.folders.values():
+                print(folder.request("/v1/status", seconds=5)[1].decode(), file=sys.stderr)
+        print(f"the logs are in {home}", file=sys.stderr)
+        raise
+    finally:
+        for machine in list(site.machines) if not os.environ.get("LOCKSTEP_KEEP_DISKS") else ():
+            if hasattr(machine, "process"):
+                site.discard(machine)
+    shutil.rmtree(home, ignore_errors=True)
+
+
+if __name__ == "__main__":
+    main()

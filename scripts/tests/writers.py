@@ -1,0 +1,230 @@
+"""Programs that write on one server of the soak, and the ledger of the states that `sync` has confirmed to them."""
+
+import contextlib
+import dataclasses
+import hashlib
+import http.client
+import json
+import os
+import random
+import shutil
+import socket
+import threading
+from collections.abc import Iterator
+from typing import Any
+
+from servers import node_modules, office_share, photo_album
+
+MEGABYTE = 1 << 20
+# The share of the files up to each size: in the log, in parcels, with deltas, over a stream.
+SIZES = ((0.55, 100, 32 << 10), (0.9, 32 << 10, MEGABYTE), (0.98, MEGABYTE, 8 * MEGABYTE), (1, 8 * MEGABYTE, 20 * MEGABYTE))
+FILES_MAX = 12
+TREE_FILES_MAX = 30
+LOG_BYTES_MAX = 3 * MEGABYTE
+
+
+def digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+@dataclasses.dataclass(frozen=True)
+class Folder:
+    """One replicated folder on one server, and the API of its node."""
+
+    path: str
+
+    @property
+    def state(self) -> str:
+        return os.path.join(os.path.dirname(self.path), ".lockstep", os.path.basename(self.path))
+
+    def request(self, path: str, body: dict[str, Any] | None = None, seconds: float = 30) -> tuple[int, bytes]:
+        """The status is 0 if the node does not answer."""
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        with contextlib.closing(connection):
+            try:
+                connection.sock.settimeout(seconds)
+                connection.sock.connect(os.path.join(self.state, "api.sock"))
+                connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body),
+                                   {"Content-Type": "application/json"})
+                answer = connection.getresponse()
+                return answer.status, answer.read()
+            except (OSError, http.client.HTTPException):
+                return 0, b""
+
+    def ask(self, path: str, body: dict[str, Any] | None = None, seconds: float = 30) -> dict[str, Any]:
+        return json.loads(self.request(path, body, seconds)[1] or "{}")
+
+    def digests(self) -> dict[str, str]:
+        found = {}
+        for directory, _, names in os.walk(self.path):
+            for name in names:
+                with contextlib.suppress(FileNotFoundError), open(os.path.join(directory, name), "rb") as file:
+                    found[os.path.relpath(file.name, self.path)] = digest(file.read())
+        return found
+
+
+@dataclasses.dataclass(frozen=True)
+class Confirmed:
+    """At this log index the path has a file that begins with these bytes, or none if the digest is None."""
+
+    index: int
+    path: str
+    digest: str | None
+    size: int
+    may_be_longer: bool = False
+
+    def is_shown_by(self, status: int, content: bytes) -> bool:
+        if self.digest is None:
+            return status == 404
+        return status == 200 and digest(content[:self.size] if self.may_be_longer else content) == self.digest
+
+
+class Writer:
+    """Changes files in a directory that nobody else touches, and appends to a log there. Thread-safe."""
+
+    def __init__(self, folder: Folder, top: str, seed: int, ledger: list[Confirmed]) -> None:
+        self.folder, self.top, self.ledger = folder, top, ledger
+        self.chance = random.Random(seed)
+        self.files: dict[str, tuple[str, int]] = {}
+        self.unconfirmed: set[str] = set()
+        self.log, self.lines = "", bytearray()
+        self.names = self.changes = 0
+        self.is_retired = False
+        self.changing, self.appending = threading.RLock(), threading.RLock()
+
+    def expected(self) -> dict[str, str]:
+        return {path: state[0] for path, state in self.files.items()} | ({self.log: digest(self.lines)} if self.log else {})
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        with self.changing, self.appending:
+            yield
+
+    def work(self) -> None:
+        with self.changing:
+            for _ in range(0 if self.is_retired else self.chance.randint(1, 4)):
+                self.change()
+            if not self.is_retired and self.chance.random() < 0.7:
+                self.confirm(10)
+
+    def append(self) -> None:
+        with self.appending:
+            if self.is_retired:
+                return
+            if not self.log:
+                self.log, self.lines = f"{self.top}/log{self.changes}", bytearray()
+                os.makedirs(self.at(self.top), exist_ok=True)
+            more = os.urandom(random.randrange(100, 20_000) if self.lines else random.choice((1_000, 2 * MEGABYTE)))
+            with open(self.at(self.log), "ab") as file:
+                file.write(more)
+            self.lines += more
+
+    def confirm(self, seconds: int) -> bool:
+        with self.changing:
+            with self.appending:
+                log, lines = self.log, bytes(self.lines)
+            answer = self.folder.ask("/v1/sync", {"timeoutMillis": 1000 * seconds}, seconds + 10)
+            if answer.get("done"):
+                self.ledger += [Confirmed(answer["index"], path, *self.files.get(path, (None, 0))) for path in self.unconfirmed]
+                self.ledger += [Confirmed(answer["index"], log, digest(lines), len(lines), True)] if log else []
+                self.unconfirmed = set()
+            return bool(answer.get("done"))
+
+    # --- changes ---
+
+    def change(self) -> None:
+        self.changes += 1
+        single = sorted(path for path in self.files if path.startswith(f"{self.top}/f"))
+        if len(single) < 4:
+            self.save(self.new_name("f"), self.content())
+        elif len(single) > FILES_MAX:
+            self.delete(self.chance.choice(single))
+        else:
+            self.chance.choices(*zip(
+                (lambda path: self.save(self.new_name("f"), self.content()), 2),
+                (lambda path: self.save(path, self.content()), 2),
+                (self.replace, 2),
+                (self.patch, 3),
+                (lambda path: self.save(self.new_name("f"), self.read(path)), 1),
+                (lambda path: self.move(path, self.new_name("f")), 1),
+                (lambda path: self.move(path, self.chance.choice([other for other in single if other != path])), 1),
+                (self.delete, 1),
+                (lambda path: self.change_tree(), 1),
+                (lambda path: self.rotate(), 1)))[0](self.chance.choice(single))
+
+    def at(self, path: str) -> str:
+        return os.path.join(self.folder.path, path)
+
+    def new_name(self, kind: str) -> str:
+        self.names += 1
+        return f"{self.top}/{kind}{self.names}"
+
+    def content(self) -> bytes:
+        share = self.chance.random()
+        low, high = next((low, high) for up_to, low, high in SIZES if share < up_to)
+        return self.chance.randbytes(int(low * (high / low) ** self.chance.random()))
+
+    def read(self, path: str) -> bytes:
+        with open(self.at(path), "rb") as file:
+            content = file.read()
+        if digest(content) != self.files[path][0]:
+            raise AssertionError(f"{path} has changed under its only writer")
+        return content
+
+    def note(self, path: str, content: bytes) -> None:
+        self.files[path] = digest(content), len(content)
+        self.unconfirmed.add(path)
+
+    def save(self, path: str, content: bytes) -> None:
+        os.makedirs(os.path.dirname(self.at(path)), exist_ok=True)
+        with open(self.at(path), "wb") as file:
+            file.write(content)
+        self.note(path, content)
+
+    def replace(self, path: str) -> None:
+        self.save(path + ".tmp", self.content())
+        self.move(path + ".tmp", path)
+
+    def patch(self, path: str) -> None:
+        """In the middle, or at the end."""
+        before, part = self.read(path), self.chance.randbytes(self.chance.choice((10, 5_000, 300_000)))
+        offset = self.chance.choice((len(before), self.chance.randrange(len(before) + 1)))
+        with open(self.at(path), "r+b") as file:
+            file.seek(offset)
+            file.write(part)
+        self.note(path, before[:offset] + part + before[offset + len(part):])
+
+    def below(self, top: str) -> list[str]:
+        return [path for path in self.files if path == top or path.startswith(top + "/")]
+
+    def move(self, old: str, new: str) -> None:
+        os.rename(self.at(old), self.at(new))
+        for path in self.below(old):
+            self.files[new + path[len(old):]] = self.files.pop(path)
+            self.unconfirmed |= {path, new + path[len(old):]}
+
+    def delete(self, top: str) -> None:
+        (shutil.rmtree if os.path.isdir(self.at(top)) else os.remove)(self.at(top))
+        for path in self.below(top):
+            del self.files[path]
+            self.unconfirmed.add(path)
+
+    def change_tree(self) -> None:
+        trees = sorted({"/".join(path.split("/")[:2]) for path in self.files if path.startswith(f"{self.top}/tree")})
+        if not trees:
+            top = self.new_name("tree")
+            for name, size in list(self.chance.choice((photo_album, node_modules, office_share))(self.chance))[:TREE_FILES_MAX]:
+                self.save(f"{top}/{name}", self.chance.randbytes(size))
+        elif self.chance.random() < 0.5:
+            self.move(trees[0], self.new_name("tree"))
+        else:
+            self.delete(trees[0])
+
+    def rotate(self) -> None:
+        """A long log becomes one of the other files."""
+        with self.appending:
+            if len(self.lines) > LOG_BYTES_MAX:
+                self.note(self.log, self.lines)
+                self.move(self.log, self.new_name("f"))
+                self.log, self.lines = "", bytearray()

@@ -1,0 +1,15 @@
+package dev.lockstep.acceptance;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The beginning of the soak with real servers.
+@Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
+final class SoakIT {
+    @Test
+    void confirmedStatesOutlastTroubles() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.run("soak.py", "--seed", "1", "--minutes", "3");
+    }
+}
