@@ -62,6 +62,8 @@ class Machine(Server):
     def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
         super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "16G")
         self.name, self.role = name, role
+        # Without the second compiler, as other tests run, TLS and digests take most of the time.
+        self.environment["LOCKSTEP_JAVA_OPTS"] = ""
         self.folders: dict[str, Folder] = {}
         self.writers: list[Writer] = []
 
@@ -95,7 +97,7 @@ class Machine(Server):
 
     def boot(self) -> None:
         self.mount()
-        self.environment["LOCKSTEP_JAVA_OPTS"] = f"{os.environ.get('LOCKSTEP_JAVA_OPTS', '')} -Dlockstep.bootId={time.time_ns()}"
+        self.environment["LOCKSTEP_JAVA_OPTS"] = f"-Dlockstep.bootId={time.time_ns()}"
         self.start("node")
 
     def peak_bytes(self) -> int:
@@ -217,6 +219,7 @@ class Site:
 
     def judge_round(self) -> None:
         with self.at_rest():
+            say("  at rest")
             for failure in self.failures:
                 raise failure
             for folder, ledger in self.ledgers.items():

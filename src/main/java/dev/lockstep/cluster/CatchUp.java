@@ -1,5 +1,6 @@
 package dev.lockstep.cluster;
 
+import java.util.OptionalLong;
 import dev.lockstep.consensus.Consensus;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,9 +36,9 @@ public final class CatchUp {
         return isDone;
     }
 
-    /// The commit index at the start. Valid only when [#isDone()].
-    public long logIndex() {
-        return logIndex;
+    /// The commit index at the start; empty until [#isDone()].
+    public OptionalLong logIndex() {
+        return isDone ? OptionalLong.of(logIndex) : OptionalLong.empty();
     }
 
     /// Asks the leader for the commit index until it answers, then checks whether the folder has reached it.

@@ -96,15 +96,6 @@ public final class Members implements FoundingAnswers.MemberView {
                 .toList();
     }
 
-    /// The members that propose changes of files: the servers, and those that are joining as one.
-    public List<NodeId> proposers() {
-        MemberList now = consensus.members();
-        return now.all().stream()
-                .filter(one -> !now.readers().contains(one) && !now.witness().equals(Optional.of(one)))
-                .map(Member::node)
-                .toList();
-    }
-
     public List<Member> all() {
         return consensus.members().all();
     }

@@ -40,27 +40,23 @@ public final class StagedSweep {
     private final ContentStore store;
     private final ContentSearch search;
     private final FolderReplica replica;
-    private final Supplier<List<NodeId>> proposers;
     private final Supplier<CompletableFuture<Long>> readIndex;
     /// For how many rounds in a row nobody has claimed a content.
     private Map<Digest, Idle> idle = Map.of();
     /// The commit index after the last round: a claim that had ended by then has its commit in the log.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// @param answeredRounds the last of the rounds, in which every proposer has answered
+    /// @param answeredRounds the last of the rounds, in which every voter has answered
     private record Idle(int rounds, int answeredRounds) {}
 
-    /// @param proposers the members that propose changes of files
     public StagedSweep(
             ContentStore store,
             ContentSearch search,
             FolderReplica replica,
-            Supplier<List<NodeId>> proposers,
             Supplier<CompletableFuture<Long>> readIndex) {
         this.store = store;
         this.search = search;
         this.replica = replica;
-        this.proposers = proposers;
         this.readIndex = readIndex;
     }
 
@@ -106,7 +102,7 @@ public final class StagedSweep {
     }
 
     private void age(Set<Digest> unneeded) {
-        Holders claimants = search.claimants(unneeded, proposers.get());
+        Holders claimants = search.claimants(unneeded);
         Map<Digest, Idle> next = new HashMap<>();
         for (Digest content : unneeded) {
             if (claimants.of(content).isEmpty()) {

@@ -1,32 +1,41 @@
 package dev.lockstep.node;
 
-import dev.lockstep.cluster.CatchUp;
-import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.Promotion;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
-import dev.lockstep.state.NodeHome;
 import java.io.IOException;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// The folder of a node that joins: complete once it has the cluster's files, and its own ones are dealt with.
-record JoiningFolder(NodeHome home, JoinTerms terms, CatchUp catchUp, FolderReplica replica)
+///
+/// @param precedence   between this node's files and the cluster's
+/// @param caughtUpIndex the commit index when the node started; empty until it has caught up
+/// @param end          records durably that the joining has ended
+public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end)
         implements Promotion.Newcomer {
-    /// Entries that cannot be written, and commits after the catch-up, do not delay the right to vote.
+
+    @FunctionalInterface
+    public interface End {
+        /// @return the precedence from now on
+        Precedence record() throws IOException;
+    }
+
+    /// Entries that cannot be placed, and commits after the catch-up, do not delay the right to vote.
     @Override
     public boolean hasPlacedAll() {
-        boolean isCaughtUp = catchUp.isDone();
+        OptionalLong logIndex = caughtUpIndex.get();
         ReplicaStatus status = replica.status().join();
-        boolean areOwnFilesDone = terms.precedence() == Precedence.LOG
-                || status.pending() <= status.unreadable().size();
-        return isCaughtUp
+        boolean areOwnFilesDone = precedence == Precedence.LOG || status.pending() <= status.unreadable().size();
+        return logIndex.isPresent()
                 && status.isFirstScanDone()
                 && areOwnFilesDone
-                && replica.hasPlaced(catchUp.logIndex()).join();
+                && replica.hasPlaced(logIndex.getAsLong()).join();
     }
 
     @Override
     public void joined() throws IOException {
-        replica.prefer(terms.joined(home));
+        replica.prefer(end.record());
     }
 }

@@ -303,7 +303,7 @@ public final class Node implements AutoCloseable {
             every("equal-copies", CopyRemoval.REVIEW_EVERY, copyRemoval::review);
             contents.makesRoom(historyKeeper.roomMaker());
             paced("history", historyKeeper::round);
-            StagedSweep sweep = new StagedSweep(contents, search, replica, members::proposers, consensus::readIndex);
+            StagedSweep sweep = new StagedSweep(contents, search, replica, consensus::readIndex);
             every("staged", StagedSweep.ROUND, sweep::tryRound);
             paced("undone", undone::round);
             open.add(ownChecks).start(failed);
@@ -322,7 +322,7 @@ public final class Node implements AutoCloseable {
                 consensus,
                 port,
                 known(identity),
-                new JoiningFolder(config.home(), terms, catchUp, replica),
+                new JoiningFolder(terms.precedence(), catchUp::logIndex, replica, () -> terms.joined(config.home())),
                 tell);
         if (identity.isJoiner()) {
             paced("promotion", promotion::round);

@@ -91,8 +91,7 @@ public final class ContentSearch {
     ///
     /// @param contents any number; many are split over several calls
     public Holders holders(Collection<Digest> contents) {
-        List<NodeId> voting = voters.get();
-        Set<NodeId> asked = new TreeSet<>(voting);
+        Set<NodeId> asked = new TreeSet<>(voters.get());
         undoers.stream()
                 .filter(node -> node.equals(self) || others.get().contains(node))
                 .forEach(asked::add);
@@ -101,12 +100,18 @@ public final class ContentSearch {
                         Transfer.HAS,
                         contents,
                         asked,
-                        node -> voting.contains(node) ? ContentQuestions.TIMEOUT : READER_TIMEOUT);
+                        this::timeout);
     }
 
-    /// Asks nodes which of the contents they are about to propose. Older builds count as unreached.
-    public Holders claimants(Collection<Digest> contents, Collection<NodeId> nodes) {
-        return questions().ask(Transfer.CLAIMS, contents, nodes, _ -> ContentQuestions.TIMEOUT);
+    /// Asks all members which of the contents they are about to propose. Older builds count as unreached, readers never.
+    public Holders claimants(Collection<Digest> contents) {
+        Set<NodeId> members = new TreeSet<>(others.get());
+        members.add(self);
+        return withoutSilentReaders(questions().ask(Transfer.CLAIMS, contents, members, this::timeout));
+    }
+
+    private Duration timeout(NodeId node) {
+        return isVoter(node) ? ContentQuestions.TIMEOUT : READER_TIMEOUT;
     }
 
     public boolean isVoter(NodeId node) {

@@ -51,7 +51,7 @@ final class CatchUpTest {
         log.committed = CompletableFuture.completedFuture(9L);
         handledIndex = 7;
         assertCatchesUp();
-        assertThat(catchUp.logIndex()).isEqualTo(7);
+        assertThat(catchUp.logIndex()).hasValue(7);
     }
 
     @Test

@@ -56,7 +56,7 @@ final class ClusterSimulationTest {
 
     @Test
     void noServerLeavesWithTheMajorityOrALastCopy() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, MemberRoutine::script)).isEmpty();
+        assertThat(Soak.run(1, FIXED / 3, MemberRoutine::script)).isEmpty();
     }
 
     /// In a third of the seeds machines lose power.

@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms.Duty;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
@@ -8,54 +9,77 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Scripts in which servers are removed while others have been away, are cut off, or have full disks. Programs write
-/// on the first machine until it is to leave; the [Oracle] then asks for all their versions without its disk.
+/// Scripts in which servers, witnesses and readers join, are removed and die, while a server has been away, is cut off,
+/// or has a full disk. Programs write on the first machine before that.
 final class MemberRoutine {
     private static final long MILLI = 1_000_000;
+    private static final int FILES = 3;
 
     private final SplittableRandom random;
     private final List<Script.Line> lines = new ArrayList<>();
+    private final boolean hasWitness;
     private final int machines;
     private long nowNanos = 700 * MILLI;
     private int lastToken;
 
     private MemberRoutine(long seed) {
         this.random = new SplittableRandom(seed * 31 + 70);
-        this.machines = 3 + random.nextInt(3);
+        this.hasWitness = random.nextInt(4) == 0;
+        this.machines = hasWitness ? 3 : 3 + random.nextInt(3);
     }
 
     static Script script(long seed) {
         MemberRoutine routine = new MemberRoutine(seed);
         routine.write();
         long snapshotEvery = routine.random.nextBoolean() ? 4 : Long.MAX_VALUE;
-        return new Script(new Setting(seed, routine.machines, 1, true, snapshotEvery, 2 * MILLI, true), routine.lines);
+        Setting setting = new Setting(seed, routine.machines, 1, true, snapshotEvery, 2 * MILLI, true);
+        return new Script(routine.hasWitness ? setting.withWitness() : setting, routine.lines);
     }
 
-    /// While the last machine is in trouble, contents get the fewest holders that they may. Then all others leave.
+    /// While one server is in trouble, contents get the fewest holders that they may.
     private void write() {
-        then(
-                switch (random.nextInt(3)) {
-                    case 0 -> new Happening.Killed(machines, 0);
-                    case 1 -> new Happening.CutOff(machines);
-                    default -> new Happening.DiskFills(machines, 0);
-                });
+        int troubled = hasWitness ? 2 : machines;
+        boolean isBounded = random.nextInt(6) == 0;
+        if (isBounded) {
+            then(new Happening.BoundsHistory(FILES));
+        }
+        then(switch (random.nextInt(3)) {
+            case 0 -> new Happening.Killed(troubled, 0);
+            case 1 -> new Happening.CutOff(troubled);
+            default -> new Happening.DiskFills(troubled, 0);
+        });
         saves(1);
         pause(6_000, 9_000);
         then(new Happening.Healed());
         if (random.nextInt(4) > 0) {
-            then(new Happening.Started(machines));
+            then(new Happening.Started(troubled));
         }
-        for (int leaving = 1; leaving < machines; leaving++) {
+        changeMembers();
+        // Pruning spares young versions, and runs once a minute.
+        pause(isBounded ? 150_000 : 22_000, isBounded ? 151_000 : 23_000);
+        then(new Happening.Healed());
+    }
+
+    /// The founders leave one after the other, and newcomers may take their places.
+    private void changeMembers() {
+        int last = machines;
+        for (int leaving = 1; leaving <= machines && leaving < last; leaving++) {
+            if (random.nextBoolean()) {
+                then(new Happening.Joins(random.nextInt(4) == 0 ? Duty.READER : Duty.SERVER));
+                last++;
+            }
             pause(0, random.nextBoolean() ? 400 : 3_000);
-            then(new Happening.Removes(leaving + random.nextInt(machines - leaving + 1), leaving));
+            then(random.nextInt(3) == 0 ? new Happening.Dies(leaving) : new Happening.Removes(leaving + random.nextInt(last - leaving + 1), leaving));
             pause(500, 3_000);
         }
-        pause(22_000, 23_000);
+        if (!hasWitness && random.nextInt(4) == 0) {
+            then(new Happening.Joins(Duty.WITNESS));
+        }
     }
 
     private void saves(int machine) {
         for (int left = 2 + random.nextInt(6); left > 0; left--) {
-            RelativePath path = RelativePath.of("f" + random.nextInt(3));
+            RelativePath path = RelativePath.of("f" + random.nextInt(FILES));
             RelativePath next = RelativePath.of("next");
             then(new Happening.Acts(machine, new UserStep.Open(++lastToken, next, Opening.TRUNCATE), 0));
             then(new Happening.Acts(

@@ -1,5 +1,9 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.consensus.MemberList;
+import dev.lockstep.model.Retention;
+import dev.lockstep.catalog.Catalog;
 import dev.lockstep.cluster.Departure;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.content.ContentStore;
@@ -31,13 +35,30 @@ final class Operators {
     private static final int ASKED_MAX = 100;
 
     private final Simulation simulation;
+    private final Retention retention;
     /// The contents of files that `sync` has confirmed.
     private final Set<Content.File> confirmed = new LinkedHashSet<>();
 
     private boolean isRemoving;
 
-    Operators(Simulation simulation) {
+    Operators(Simulation simulation, Script script) {
         this.simulation = simulation;
+        this.retention = script.lines().stream()
+                .<Retention>mapMulti((line, found) -> {
+                    if (line.happening() instanceof Happening.BoundsHistory(int versions)) {
+                        found.accept(new Retention(Retention.FOR_EVER, Long.MAX_VALUE, versions));
+                    }
+                })
+                .findFirst()
+                .orElse(Retention.DEFAULT);
+    }
+
+    Retention retention() {
+        return retention;
+    }
+
+    private boolean isBounded() {
+        return !retention.equals(Retention.DEFAULT);
     }
 
     /// Adds orders to a script: `sync` at random moments and after each start, and sometimes a disk that fills.
@@ -67,6 +88,9 @@ final class Operators {
             case Happening.DiskFills(int machine, long freeBytes) ->
                 simulation.machine(machine).room().limit(freeBytes);
             case Happening.Removes(int at, int machine) -> remove(simulation.machine(at), simulation.machine(machine));
+            case Happening.Joins(JoinTerms.Duty duty) -> simulation.add(duty).start();
+            case Happening.Dies(int machine) -> die(simulation.machine(machine), ASKED_MAX);
+            case Happening.BoundsHistory _ -> {}
         }
     }
 
@@ -112,7 +136,7 @@ final class Operators {
 
     private void remove(SimulatedMachine at, SimulatedMachine leaving) {
         SimulatedProcess process = at.process();
-        if (process != null && !isRemoving && !leaving.isRemoved()) {
+        if (process != null && !isRemoving && process.members().voters().contains(leaving.member()) && !process.members().servers().equals(List.of(leaving.member()))) {
             var _ = process.consensus()
                     .readIndex()
                     .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, ASKED_MAX)));
@@ -150,17 +174,73 @@ final class Operators {
     private void awaitRemoval(SimulatedMachine leaving, int left) {
         if (!simulation.log().membersAt(simulation.log().lastIndex()).contains(leaving.member())) {
             simulation.tell(leaving, "is removed", "");
-            Set<Content.File> before = held();
-            leaving.remove();
-            before.removeAll(held());
-            before.forEach(
-                    lost -> simulation.violation("node " + leaving.number() + " leaves with the last copy of " + lost));
+            discard(leaving);
             isRemoving = false;
         } else if (left > 0) {
             simulation.time().after(ASK_AGAIN, () -> awaitRemoval(leaving, left - 1));
         } else {
             isRemoving = false;
         }
+    }
+
+    private void discard(SimulatedMachine machine) {
+        Set<Content.File> before = held();
+        machine.remove();
+        before.removeAll(held());
+        before.removeIf(lost -> isBounded() && !isWorthMost(lost));
+        before.forEach(lost -> simulation.violation("node " + machine.number() + " leaves with the last copy of " + lost));
+    }
+
+    private void die(SimulatedMachine machine, int left) {
+        if (mayAnyFail() && !isRemoving) {
+            discard(machine);
+            isRemoving = true;
+            removeDead(machine);
+        } else if (left > 0) {
+            simulation.time().after(ASK_AGAIN, () -> die(machine, left - 1));
+        }
+    }
+
+    private void removeDead(SimulatedMachine dead) {
+        isRemoving = members().all().contains(dead.member());
+        if (isRemoving) {
+            simulation.machines().stream()
+                    .map(SimulatedMachine::process)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .ifPresent(process -> {
+                        var _ = process.consensus().change(new MemberChange(dead.member(), MemberChange.Standing.GONE));
+                    });
+            simulation.time().after(Duration.ofSeconds(1), () -> removeDead(dead));
+        }
+    }
+
+    private MemberList members() {
+        return simulation.log().listAt(simulation.log().lastIndex());
+    }
+
+    /// As the verdict: all voters answer, and every server has counted and found no content with too few holders.
+    private boolean mayAnyFail() {
+        List<Member> voters = members().voters();
+        return voters.size() > 2
+                && voters.stream().allMatch(one -> simulation.log().isTogether(voters.getFirst(), one))
+                && members().servers().stream()
+                        .map(one -> Objects.requireNonNull(simulation.machineOf(one.node()).process()).upkeep().holders())
+                        .allMatch(count -> count.isComplete() && count.few() == 0);
+    }
+
+    /// Whether a content is that of a file, or the last version before it.
+    private boolean isWorthMost(Content.File content) {
+        return simulation.machines().stream().anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
+            List<Content> best = new ArrayList<>();
+            view.forEachEntry(entry -> best.add(entry.content()));
+            view.forEachHistory(lines -> lines.getLast().state().ifPresent(state -> best.add(state.content())));
+            return view.appliedIndex() >= lastChangeIndex() && best.contains(content);
+        }));
+    }
+
+    private long lastChangeIndex() {
+        return simulation.log().commits().isEmpty() ? 0 : simulation.log().commits().getLast().logIndex();
     }
 
     /// The confirmed contents that are on the disk of a member, or in its memory.
@@ -185,12 +265,22 @@ final class Operators {
 
     void judge() {
         List<SimulatedProcess> servers = simulation.machines().stream()
-                .filter(machine -> !machine.isWitness())
+                .filter(machine -> members().servers().contains(machine.member()))
                 .map(SimulatedMachine::process)
                 .filter(Objects::nonNull)
                 .toList();
+        for (SimulatedMachine machine : simulation.machines()) {
+            boolean isJoined = members().voters().contains(machine.member()) || members().readers().contains(machine.member());
+            if (!isJoined) {
+                simulation.violation("node " + machine.number() + " has not joined");
+            }
+        }
         for (SimulatedProcess server : servers) {
             requireNothingStaged(server.machine());
+            long versions = server.machine().disk().there(server.machine().state(), ContentStore.HISTORY).children.size();
+            if (versions > retention.countMax()) {
+                simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
+            }
             HolderCount count = server.upkeep().holders();
             if (!count.isComplete() || count.few() > 0) {
                 simulation.violation("node " + server.machine().number() + " still counts: " + count);
@@ -200,7 +290,8 @@ final class Operators {
             long holders =
                     servers.stream().filter(server -> holds(server, content)).count();
             // Whether a content may be gone is for the oracle to say.
-            if (holders > 0 && holders <= servers.size() / 2 && isNamed(servers.getFirst(), content)) {
+            boolean isOwed = isBounded() ? isWorthMost(content) : holders > 0 && isNamed(servers.getFirst(), content);
+            if (isOwed && holders <= servers.size() / 2) {
                 simulation.violation("confirmed, but on " + holders + " of " + servers.size() + " servers: " + content);
             }
         }

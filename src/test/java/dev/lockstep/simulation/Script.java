@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,6 +129,16 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///
         /// @param at the machine on which it is typed
         record Removes(int at, int machine) implements Order {}
+
+        /// A new machine, with the next number, joins.
+        record Joins(JoinTerms.Duty duty) implements Order {}
+
+        /// The machine is lost with its disk as soon as the status says that any one may fail, and is then removed as by
+        /// `lockstep members replace`.
+        record Dies(int machine) implements Order {}
+
+        /// As `history-count` on all nodes, from the beginning.
+        record BoundsHistory(int versions) implements Order {}
     }
 
     Script with(List<Line> others) {

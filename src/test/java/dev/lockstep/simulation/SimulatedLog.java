@@ -1,5 +1,8 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.consensus.MemberList;
+import java.util.stream.Stream;
+import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.consensus.Commit;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.MemberChange;
@@ -42,7 +45,7 @@ public final class SimulatedLog {
 
     private final List<Entry> entries = new ArrayList<>();
     /// Which members are in force from an index on.
-    private final NavigableMap<Long, List<Member>> configurations = new TreeMap<>();
+    private final NavigableMap<Long, MemberList> configurations = new TreeMap<>();
     private final Map<StoreId, Disk> disks = new HashMap<>();
     private final Map<StoreId, SimulatedNode> running = new LinkedHashMap<>();
     private final Map<StoreId, Integer> sides = new HashMap<>();
@@ -109,7 +112,12 @@ public final class SimulatedLog {
         this.random = random;
         this.limits = limits;
         this.directory = directory;
-        configurations.put(0L, List.copyOf(founders));
+        configurations.put(0L, new MemberList(0, founders, List.of()));
+    }
+
+    /// Before any node starts.
+    void foundWithWitness(Member witness) {
+        configurations.put(0L, new MemberList(0, membersAt(0), List.of(), Optional.of(witness), List.of()));
     }
 
     // --- what a test does to it ---
@@ -218,6 +226,10 @@ public final class SimulatedLog {
     // --- what nodes ask ---
 
     List<Member> membersAt(long logIndex) {
+        return listAt(logIndex).voters();
+    }
+
+    MemberList listAt(long logIndex) {
         return Objects.requireNonNull(configurations.floorEntry(logIndex)).getValue();
     }
 
@@ -279,7 +291,8 @@ public final class SimulatedLog {
     }
 
     void change(MemberChange change, CompletableFuture<Void> done) {
-        if (change.standing() == MemberChange.Standing.LEARNER) {
+        Member member = change.member();
+        if (change.standing() == Standing.LEARNER && currentMembers().contains(member)) {
             done.complete(null);
             return;
         }
@@ -287,17 +300,33 @@ public final class SimulatedLog {
             done.completeExceptionally(new IOException("one change of members at a time"));
             return;
         }
-        List<Member> members = new ArrayList<>(currentMembers());
-        members.remove(change.member());
-        if (change.standing() == MemberChange.Standing.VOTER) {
-            members.add(change.member());
-            newcomer = change.member();
-        }
-        var _ = done.whenComplete((_, _) -> newcomer = null);
-        admitWhenCaughtUp(members, newcomer, done);
+        Member joining = votes(change) ? member : null;
+        newcomer = joining;
+        var _ = done.whenComplete((_, _) -> newcomer = joining == null ? newcomer : null);
+        admitWhenCaughtUp(change, joining, done);
     }
 
-    private void admitWhenCaughtUp(List<Member> members, @Nullable Member joining, CompletableFuture<Void> done) {
+    private static boolean votes(MemberChange change) {
+        return change.standing() == Standing.VOTER || change.standing() == Standing.WITNESS;
+    }
+
+    private MemberList after(MemberChange change) {
+        MemberList now = listAt(lastIndex());
+        Member member = change.member();
+        boolean isReader = change.standing() == Standing.READER;
+        return new MemberList(
+                lastIndex() + 1,
+                with(now.voters(), member, votes(change)),
+                with(now.learners(), member, isReader || change.standing() == Standing.LEARNER),
+                change.standing() == Standing.WITNESS ? Optional.of(member) : now.witness().filter(one -> !one.equals(member)),
+                with(now.readers(), member, isReader));
+    }
+
+    private static List<Member> with(List<Member> members, Member member, boolean isIn) {
+        return Stream.concat(members.stream().filter(one -> !one.equals(member)), isIn ? Stream.of(member) : Stream.empty()).toList();
+    }
+
+    private void admitWhenCaughtUp(MemberChange change, @Nullable Member joining, CompletableFuture<Void> done) {
         if (done.isDone()) {
             return;
         }
@@ -307,10 +336,10 @@ public final class SimulatedLog {
         }
         boolean isCaughtUp = joining == null || (node != null && node.handedIndex >= lastIndex());
         if (leader == null || !isCaughtUp) {
-            time.after(Duration.ofMillis(100), () -> admitWhenCaughtUp(members, joining, done));
+            time.after(Duration.ofMillis(100), () -> admitWhenCaughtUp(change, joining, done));
             return;
         }
-        configurations.put(lastIndex() + 1, List.copyOf(members));
+        configurations.put(lastIndex() + 1, after(change));
         append(null);
         worldChanged();
         time.after(delay(), () -> done.complete(null));
@@ -330,7 +359,7 @@ public final class SimulatedLog {
     // --- leading ---
 
     private List<Member> currentMembers() {
-        return configurations.lastEntry().getValue();
+        return configurations.lastEntry().getValue().voters();
     }
 
     private boolean isTogether(SimulatedNode one, SimulatedNode other) {
@@ -388,7 +417,7 @@ public final class SimulatedLog {
 
     private void catchUp(SimulatedNode node, long upTo) {
         SimulatedNode from = leader;
-        boolean isFed = currentMembers().contains(node.self()) || node.self().equals(newcomer);
+        boolean isFed = configurations.lastEntry().getValue().all().contains(node.self()) || node.self().equals(newcomer);
         if (from == null || !hears(node) || !isFed) {
             return;
         }

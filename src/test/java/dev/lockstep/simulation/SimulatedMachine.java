@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.catalog.OrderedStore;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Kind;
@@ -28,6 +29,7 @@ final class SimulatedMachine implements InstantSource {
 
     private final Member member;
     private final int number;
+    private final JoinTerms.Duty duty;
     private final Setting setting;
     private final Simulation simulation;
     private final SimulatedDisk disk;
@@ -50,7 +52,8 @@ final class SimulatedMachine implements InstantSource {
     /// Since when nothing has kept the node from finding and committing what is saved in its folder.
     private long soundSinceNanos = Long.MAX_VALUE;
 
-    SimulatedMachine(Member member, int number, Simulation simulation, Setting setting) {
+    SimulatedMachine(Member member, int number, JoinTerms.Duty duty, Simulation simulation, Setting setting) {
+        this.duty = duty;
         this.member = member;
         this.number = number;
         this.setting = setting;
@@ -82,11 +85,15 @@ final class SimulatedMachine implements InstantSource {
     }
 
     boolean isWitness() {
-        return setting.hasWitness() && number == 3;
+        return duty == JoinTerms.Duty.WITNESS;
     }
 
     boolean isReader() {
-        return setting.hasReader() && number == setting.machines();
+        return duty.isReader();
+    }
+
+    JoinTerms.Duty duty() {
+        return duty;
     }
 
     boolean hasLeases() {

@@ -116,11 +116,13 @@ final class SimulatedNode implements Consensus {
                         .toList());
     }
 
-    /// The simulated log tells everyone who runs: a learner is a node that is no member yet.
     @Override
     public MemberList members() {
         boolean knowsNone = disk.knownIndex == 0 && !log.isFounder(self);
-        return new MemberList(disk.knownIndex, knowsNone ? List.of() : log.membersAt(disk.knownIndex), List.of());
+        MemberList known = log.listAt(disk.knownIndex);
+        return knowsNone
+                ? new MemberList(disk.knownIndex, List.of(), List.of())
+                : new MemberList(disk.knownIndex, known.voters(), known.learners(), known.witness(), known.readers());
     }
 
     @Override

@@ -151,7 +151,7 @@ final class SimulatedProcess {
         comparing.passed();
         catchUp(consensus, started);
         upkeep = new SimulatedUpkeep(this, simulation, consensus);
-        if (simulation.hasOperators()) {
+        if (simulation.operators().isPresent()) {
             upkeep.start();
         }
     }
@@ -180,6 +180,7 @@ final class SimulatedProcess {
         var _ = started.status().thenAccept(status -> {
             if (status.handledIndex() >= logIndex) {
                 started.caughtUp();
+                upkeep().caughtUp(logIndex);
             } else {
                 later(CATCH_UP_RETRY, () -> awaitHandled(logIndex, started));
             }
@@ -201,22 +202,24 @@ final class SimulatedProcess {
         }
     }
 
-    /// Runs work that waits for answers of the control loop.
+    /// Runs work that waits for the entries that are to be placed.
     ///
-    /// @return empty if the loop would not answer at once
+    /// @return empty if the loop does not know them yet
     <T> Optional<T> blocking(Callable<T> work) {
+        return asking(() -> replica().toPlace().isDone()) ? Optional.of(asking(work)) : Optional.empty();
+    }
+
+    /// Runs work that waits for answers of the control loop.
+    <T> T asking(Callable<T> work) {
         List<T> result = new ArrayList<>();
-        SimulatedLoop running = Objects.requireNonNull(loop);
         read(() -> {
             try {
-                if (running.between(() -> replica().toPlace().isDone())) {
-                    result.add(running.between(work));
-                }
+                result.add(Objects.requireNonNull(loop).between(work));
             } catch (Exception impossible) {
                 throw new IllegalStateException(impossible);
             }
         });
-        return result.stream().findFirst();
+        return result.getFirst();
     }
 
     /// Whether what happens now is slow reading, which may wait for others.
@@ -289,13 +292,8 @@ final class SimulatedProcess {
         return Objects.requireNonNull(peering).consensus();
     }
 
-    /// As this node knows them. The simulated log has no witnesses.
     MemberList members() {
-        MemberList known = consensus().members();
-        Optional<Member> witness = known.voters().stream()
-                .filter(one -> simulation.machineOf(one.node()).isWitness())
-                .findFirst();
-        return new MemberList(known.logIndex(), known.voters(), known.learners(), witness, List.of());
+        return consensus().members();
     }
 
     SimulatedTransfer transfer() {

@@ -1,5 +1,25 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.node.JoiningFolder;
+import dev.lockstep.transfer.Holders;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.OptionalLong;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Digest;
+import dev.lockstep.cluster.Promotion;
+import dev.lockstep.consensus.PeerCalls;
+import dev.lockstep.model.Member;
+import java.util.Objects;
+import java.io.IOException;
+import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.history.Deposit;
+import dev.lockstep.model.Precedence;
+import java.util.stream.Collectors;
+import java.util.Optional;
+import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.history.HistoryKeeper;
 import dev.lockstep.history.HolderCount;
@@ -15,14 +35,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The background loops of one process that decide about contents: pruning, counting and copying, and the sweep
-/// of `staged/`.
+/// The background loops of one process that decide about contents and members: pruning, counting and copying, the sweep
+/// of `staged/`, the deposit of a witness, and the promotion of a newcomer.
 final class SimulatedUpkeep {
+    private static final Duration PROMOTION_PAUSE = Duration.ofMillis(100);
+    private static final Map<String, Standing> STANDINGS = Map.of("join.enter", Standing.LEARNER, "join.read", Standing.READER, "join.vote", Standing.VOTER, "join.witness", Standing.WITNESS);
+
     private final SimulatedProcess process;
     private final Simulation simulation;
     private final HistoryKeeper keeper;
     private final StagedSweep sweep;
     private final HolderSurvey survey;
+    private OptionalLong caughtUpIndex = OptionalLong.empty();
 
     @FunctionalInterface
     private interface Round {
@@ -47,20 +71,35 @@ final class SimulatedUpkeep {
                         process.replica(),
                         simulation.time()::nowNanos),
                 new LogProgress(0),
-                Retention.DEFAULT,
+                simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
                 machine,
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
         this.sweep = new StagedSweep(
                 process.contents(),
                 search,
                 process.replica(),
-                () -> SimulatedTransfer.nodes(process.members().all()),
                 consensus::readIndex);
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
     }
 
     void start() {
+        if (!simulation.log().isFounder(process.machine().member())) {
+            promote(new Promotion(
+                    process.machine().member(),
+                    process.machine().duty(),
+                    process.consensus(),
+                    new JoinCalls(),
+                    simulation.machines().stream().map(one -> Target.of(one.member())).toList(),
+                    new JoiningFolder(Precedence.LOG, () -> caughtUpIndex, process.replica(), () -> process.machine().isReader() ? Precedence.THEIRS : Precedence.LOG),
+                    _ -> {}));
+        }
         if (process.machine().isWitness()) {
+            Deposit deposit = new Deposit(process.contents(), new WitnessedServers());
+            process.contents().makesRoom(deposit);
+            repeat(Deposit.ROUND, () -> {
+                deposit.tryRound();
+                return Deposit.ROUND;
+            });
             return;
         }
         process.contents()
@@ -77,6 +116,61 @@ final class SimulatedUpkeep {
         process.later(
                 pause.plus(simulation.lag()),
                 () -> repeat(process.blocking(round::run).orElse(pause), round));
+    }
+
+    void caughtUp(long logIndex) {
+        caughtUpIndex = OptionalLong.of(logIndex);
+    }
+
+    private void promote(Promotion promotion) {
+        process.later(PROMOTION_PAUSE, () -> {
+            if (process.asking(promotion::round).isPresent()) {
+                promote(promotion);
+            }
+        });
+    }
+
+    /// A member that is asked changes the member list, without invitations and keys.
+    private final class JoinCalls implements PeerCalls {
+        @Override
+        public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
+            Member self = process.machine().member();
+            SimulatedProcess asked = simulation.machine(peer.address().port()).process();
+            if (asked == null || asked == process || !simulation.log().isTogether(self, asked.machine().member())) {
+                return CompletableFuture.failedFuture(new IOException("no answer"));
+            }
+            var _ = asked.consensus().change(new MemberChange(self, Objects.requireNonNull(STANDINGS.get(method), method)));
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private final class WitnessedServers implements Deposit.Servers {
+        @Override
+        public Set<Digest> everywhere(List<Digest> contents) {
+            Holders holders = process.transfer().search().holders(contents);
+            return contents.stream().filter(one -> holders.of(one).containsAll(servers())).collect(Collectors.toSet());
+        }
+
+        @Override
+        public boolean lackNothing() {
+            long logIndex = process.catalog().appliedIndex();
+            return areAnswering()
+                    && servers().stream()
+                            .map(server -> Objects.requireNonNull(simulation.machineOf(server).process()))
+                            .allMatch(server -> server.asking(() -> server.replica().status().join().placedIndex() >= logIndex));
+        }
+
+        @Override
+        public boolean areAnswering() {
+            return servers().size() > 1 && process.transfer().search().answering(servers()).containsAll(servers());
+        }
+
+        private List<NodeId> servers() {
+            return SimulatedTransfer.nodes(process.members().servers());
+        }
     }
 
     HolderSurvey survey() {

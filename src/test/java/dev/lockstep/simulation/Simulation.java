@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms.Duty;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -46,13 +47,13 @@ final class Simulation {
     private final RandomGenerator lagRandom;
     private final RandomGenerator transferRandom;
     private final SimulatedLog log;
-    private final List<SimulatedMachine> machines;
+    private final List<SimulatedMachine> machines = new ArrayList<>();
     private final Ledger ledger = new Ledger(this);
     private final SimulatedFollower follower;
     private final Map<Long, Digest> digests = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private final @Nullable Consumer<String> listener;
-    private final boolean[] isDeaf;
+    private final Set<SimulatedMachine> deaf = new HashSet<>();
     private int unawareNodes;
     private boolean isSplit;
     private boolean isFoul;
@@ -81,21 +82,33 @@ final class Simulation {
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
         List<Member> members = IntStream.rangeClosed(1, setting.machines())
-                .mapToObj(number -> new Member(
-                        new NodeId("node" + number),
-                        new StoreId("%016x".formatted(number)),
-                        new Address("127.0.0.1", number)))
+                .mapToObj(Simulation::member)
                 .toList();
         boolean isNeverCut = setting.snapshotEvery() == Long.MAX_VALUE;
         SimulatedLog.Limits limits =
                 isNeverCut ? SimulatedLog.Limits.NEVER : new SimulatedLog.Limits(setting.snapshotEvery(), 2);
         this.log = new SimulatedLog(members, limits, time, new Random(setting.seed() * 31 + 13), snapshots);
-        this.machines = IntStream.rangeClosed(1, members.size())
-                .mapToObj(number -> new SimulatedMachine(members.get(number - 1), number, this, setting))
-                .toList();
+        for (int number = 1; number <= members.size(); number++) {
+            boolean isReader = setting.hasReader() && number == members.size();
+            add(setting.hasWitness() && number == 3 ? Duty.WITNESS : isReader ? Duty.READER : Duty.SERVER);
+        }
+        if (setting.hasWitness()) {
+            log.foundWithWitness(member(3));
+        }
         this.follower = new SimulatedFollower(this, new Random(setting.seed() * 31 + 14));
-        this.isDeaf = new boolean[machines.size()];
-        machines.forEach(machine -> machine.disk().witnessedBy(ledger.witness(machine)));
+    }
+
+    private static Member member(int number) {
+        return new Member(new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
+    }
+
+    /// A new machine, whose node is not started yet.
+    SimulatedMachine add(Duty duty) {
+        int number = machines.size() + 1;
+        SimulatedMachine machine = new SimulatedMachine(member(number), number, duty, this, setting);
+        machine.disk().witnessedBy(ledger.witness(machine));
+        machines.add(machine);
+        return machine;
     }
 
     /// @param snapshots a directory for the snapshots of the log
@@ -123,13 +136,13 @@ final class Simulation {
         return hasRules;
     }
 
-    boolean hasOperators() {
-        return operators != null;
+    Optional<Operators> operators() {
+        return Optional.ofNullable(operators);
     }
 
     /// Whether a node may have missed events, so that only a scan finds all changes.
     boolean mayBeUnaware(SimulatedMachine machine) {
-        return isDeaf[machine.number() - 1] || unawareNodes > 0;
+        return deaf.contains(machine) || unawareNodes > 0;
     }
 
     private void play(Script script) {
@@ -137,7 +150,7 @@ final class Simulation {
                 .anyMatch(
                         line -> line.happening() instanceof Script.Happening.Acts(int _, UserStep.SaveRules _, int _));
         if (script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Order)) {
-            operators = new Operators(this);
+            operators = new Operators(this, script);
         }
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
@@ -247,7 +260,7 @@ final class Simulation {
             case Script.Happening.LeaderChanges(int machine) ->
                 log.handOver(machine(machine).member());
             case Script.Happening.Deaf(int machine) -> {
-                isDeaf[(machine - 1) % isDeaf.length] = true;
+                deaf.add(machine(machine));
                 SimulatedProcess process = machine(machine).process();
                 if (process != null) {
                     process.watch().goDeaf();
@@ -302,7 +315,7 @@ final class Simulation {
     }
 
     private void hears(SimulatedMachine machine, boolean tells) {
-        isDeaf[machine.number() - 1] = false;
+        deaf.remove(machine);
         SimulatedProcess process = machine.process();
         if (process != null) {
             process.watch().hearAgain(tells);
@@ -317,14 +330,10 @@ final class Simulation {
         }
     }
 
-    void soundnessChanged() {
-        boolean isAnyDeaf = false;
-        for (boolean deaf : isDeaf) {
-            isAnyDeaf |= deaf;
-        }
+    private void soundnessChanged() {
         boolean isSoundNow = !isSplit
                 && !isFoul
-                && !isAnyDeaf
+                && deaf.isEmpty()
                 && unawareNodes == 0
                 && machines.stream()
                         .allMatch(machine ->
