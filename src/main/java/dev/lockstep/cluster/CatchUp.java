@@ -1,9 +1,9 @@
 package dev.lockstep.cluster;
 
-import java.util.OptionalLong;
 import dev.lockstep.consensus.Consensus;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

@@ -57,7 +57,7 @@ final class Pruner implements Room.Maker {
     /// The state after the last call.
     ///
     /// @param leastWorth the lowest worth of a content that stayed when others had to be removed;
-    ///     [Long#MAX_VALUE] if there is none
+    ///     [Long#MAX_VALUE] if none stayed, [Worth#NONE] if none had to be removed yet
     private record Last(Use use, Retention bounds, Room room, long leastWorth) {}
 
     /// The number and disk space of old contents.
@@ -99,7 +99,7 @@ final class Pruner implements Room.Maker {
         this.isSyncingFailing = isSyncingFailing;
         this.clock = clock;
         this.age = age;
-        this.last = new Last(new Use(0, 0), retention, new Room(0, 0, 0), Long.MAX_VALUE);
+        this.last = new Last(new Use(0, 0), retention, new Room(0, 0, 0), Worth.NONE);
     }
 
     long count() {

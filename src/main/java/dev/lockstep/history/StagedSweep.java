@@ -2,7 +2,6 @@ package dev.lockstep.history;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.model.Digest;
-import dev.lockstep.model.NodeId;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;

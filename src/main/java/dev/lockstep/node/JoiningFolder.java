@@ -27,7 +27,8 @@ public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caught
     public boolean hasPlacedAll() {
         OptionalLong logIndex = caughtUpIndex.get();
         ReplicaStatus status = replica.status().join();
-        boolean areOwnFilesDone = precedence == Precedence.LOG || status.pending() <= status.unreadable().size();
+        boolean areOwnFilesDone = precedence == Precedence.LOG
+                || status.pending() <= status.unreadable().size();
         return logIndex.isPresent()
                 && status.isFirstScanDone()
                 && areOwnFilesDone

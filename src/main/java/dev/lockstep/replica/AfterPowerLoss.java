@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.model.Digest;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -15,6 +14,7 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
@@ -222,7 +222,9 @@ final class AfterPowerLoss {
         try {
             if (item.content() instanceof Content.File file && file.sizeBytes() > 0 && !file.equals(record.content())) {
                 folder.link(path, folder, recovered(path, file.digest()));
-            } else if (item.content() instanceof Content.Symlink link && !link.equals(record.content()) && !isRevision(link, record.id(), path, item.stamp())) {
+            } else if (item.content() instanceof Content.Symlink link
+                    && !link.equals(record.content())
+                    && !isRevision(link, record.id(), path, item.stamp())) {
                 folder.symlink(link.target(), recovered(path, Digest.of(link.target())));
             }
         } catch (IOException refused) {
@@ -240,7 +242,9 @@ final class AfterPowerLoss {
 
     private boolean isRevision(Content.Symlink link, EntryId id, RelativePath path, Stamp stamp) {
         return revisions(id, path, stamp).stream()
-                .anyMatch(revision -> revision.state().filter(state -> state.content().equals(link)).isPresent());
+                .anyMatch(revision -> revision.state()
+                        .filter(state -> state.content().equals(link))
+                        .isPresent());
     }
 
     // --- revisions ---

@@ -95,15 +95,11 @@ public final class ContentSearch {
         undoers.stream()
                 .filter(node -> node.equals(self) || others.get().contains(node))
                 .forEach(asked::add);
-        return questions()
-                .ask(
-                        Transfer.HAS,
-                        contents,
-                        asked,
-                        this::timeout);
+        return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
-    /// Asks all members which of the contents they are about to propose. Older builds count as unreached, readers never.
+    /// Asks all members which of the contents they are about to propose. Older builds count as unreached, readers
+    /// never.
     public Holders claimants(Collection<Digest> contents) {
         Set<NodeId> members = new TreeSet<>(others.get());
         members.add(self);

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -93,7 +94,15 @@ public final class Transfer implements PeerContents, AutoCloseable {
         static Threads virtual() {
             ExecutorService workers = Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("transfer-", 0).factory());
-            return new Threads(workers, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS), workers::shutdownNow);
+            Executor untilStopped = task -> {
+                try {
+                    workers.execute(task);
+                } catch (RejectedExecutionException stopping) {
+                    // Nobody waits for the result any more.
+                }
+            };
+            return new Threads(
+                    untilStopped, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS), workers::shutdownNow);
         }
     }
 

@@ -896,92 +896,92 @@ final class FoundBySimulationTest {
 
     @Test
     void symlinkThatWasMadeJustBeforeAPowerLossIsKept() {
-acts(700.000, 1, new UserStep.Open(1, at("~b"), UserStep.Opening.TRUNCATE), 0);
-acts(700.734, 1, new UserStep.Write(1, 1, 1), 0);
-acts(700.772, 1, new UserStep.Rename(at("~b"), at("b"), RenameMode.REPLACE), 0);
-happens(822.923, new Happening.PowerLost(3, 48));
-happens(872.923, new Happening.Started(3));
-acts(1160.004, 1, new UserStep.RemoveTree(at("b")), 0);
-acts(1160.004, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
-acts(1160.299, 1, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
-happens(1181.709, new Happening.PowerLost(1, 0));
-assertHolds(new Setting(395589, 3, 4000000, true, 6, 2000000, true, true, false, true, false));
-}
+        acts(700.000, 1, new UserStep.Open(1, at("~b"), UserStep.Opening.TRUNCATE), 0);
+        acts(700.734, 1, new UserStep.Write(1, 1, 1), 0);
+        acts(700.772, 1, new UserStep.Rename(at("~b"), at("b"), RenameMode.REPLACE), 0);
+        happens(822.923, new Happening.PowerLost(3, 48));
+        happens(872.923, new Happening.Started(3));
+        acts(1160.004, 1, new UserStep.RemoveTree(at("b")), 0);
+        acts(1160.004, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
+        acts(1160.299, 1, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
+        happens(1181.709, new Happening.PowerLost(1, 0));
+        assertHolds(new Setting(395589, 3, 4000000, true, 6, 2000000, true, true, false, true, false));
+    }
 
     @Test
     void secondDirectoryOfAnEntryIsEmptiedBeforeTheFirstOneTakesItsName() {
-acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
-acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
-happens(3822.958, new Happening.CutOff(2));
-acts(4505.012, 2, new UserStep.Rename(at(".~lock.a#"), at("t"), RenameMode.REPLACE), 2);
-acts(4505.214, 2, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
-acts(4505.214, 2, new UserStep.Rename(at("t"), at(".~lock.a#/.#b"), RenameMode.REPLACE), 0);
-acts(4691.627, 4, new UserStep.Rename(at(".#b"), at(".~lock.a#"), RenameMode.REPLACE), 0);
-happens(5303.760, new Happening.PowerLostEverywhere());
-assertHolds(new Setting(391845, 4, 10000000, true, Long.MAX_VALUE, 2000000, true, true, false, true, false));
-}
+        acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
+        acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
+        happens(3822.958, new Happening.CutOff(2));
+        acts(4505.012, 2, new UserStep.Rename(at(".~lock.a#"), at("t"), RenameMode.REPLACE), 2);
+        acts(4505.214, 2, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
+        acts(4505.214, 2, new UserStep.Rename(at("t"), at(".~lock.a#/.#b"), RenameMode.REPLACE), 0);
+        acts(4691.627, 4, new UserStep.Rename(at(".#b"), at(".~lock.a#"), RenameMode.REPLACE), 0);
+        happens(5303.760, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(391845, 4, 10000000, true, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
 
     @Test
     void directoryWhoseNameIsClaimedIsRemovedAfterAPowerLoss() {
-acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
-acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
-acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
-acts(6389.844, 3, new UserStep.MakeDirectories(at("c/a")), 0);
-acts(6389.844, 3, new UserStep.Rename(at("t"), at("c/a/b"), RenameMode.NO_REPLACE), 7);
-acts(6835.758, 1, new UserStep.MakeDirectories(at("a/c")), 17);
-acts(6835.758, 1, new UserStep.Rename(at("b"), at("a/c/c"), RenameMode.NO_REPLACE), 31);
-acts(6835.758, 1, new UserStep.Open(8, at("c/a/~b"), UserStep.Opening.TRUNCATE), 0);
-acts(7138.121, 1, new UserStep.Sync(8), 0);
-happens(7167.974, new Happening.PowerLost(1, 0));
-happens(7217.974, new Happening.Started(1));
-acts(7533.903, 1, new UserStep.MakeDirectories(at("b/a/b")), 0);
-acts(7744.333, 3, new UserStep.Open(9, at("b/a/b/b"), UserStep.Opening.TRUNCATE), 0);
-acts(7744.333, 3, new UserStep.Write(9, 16, 4500), 0);
-acts(7985.269, 1, new UserStep.Open(5, at("b/a/b/c"), UserStep.Opening.TRUNCATE), 2);
-acts(8430.287, 3, new UserStep.Rename(at("b/a/b/b"), at("t"), RenameMode.NO_REPLACE), 0);
-acts(8455.418, 3, new UserStep.RemoveDirectory(at("b/a/b")), 0);
-acts(8810.172, 1, new UserStep.RemoveTree(at("a/c")), 10);
-acts(8810.172, 1, new UserStep.Open(13, at("a/c"), UserStep.Opening.TRUNCATE), 4);
-acts(8916.561, 3, new UserStep.Rename(at("t"), at("b/a/b"), RenameMode.REPLACE), 0);
-acts(9458.854, 1, new UserStep.Open(16, at("~c"), UserStep.Opening.TRUNCATE), 0);
-acts(9458.854, 1, new UserStep.Open(17, at("~b"), UserStep.Opening.TRUNCATE), 6);
-acts(9458.854, 1, new UserStep.Write(17, 32, 1), 2);
-acts(9782.063, 1, new UserStep.RemoveTree(at("b/a")), 0);
-acts(9782.632, 1, new UserStep.Rename(at("t"), at("b/a"), RenameMode.NO_REPLACE), 0);
-happens(10027.380, new Happening.PowerLost(1, 59));
-happens(10077.380, new Happening.Started(1));
-assertHolds(new Setting(357963, 3, 10000000, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
-}
+        acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
+        acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
+        acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
+        acts(6389.844, 3, new UserStep.MakeDirectories(at("c/a")), 0);
+        acts(6389.844, 3, new UserStep.Rename(at("t"), at("c/a/b"), RenameMode.NO_REPLACE), 7);
+        acts(6835.758, 1, new UserStep.MakeDirectories(at("a/c")), 17);
+        acts(6835.758, 1, new UserStep.Rename(at("b"), at("a/c/c"), RenameMode.NO_REPLACE), 31);
+        acts(6835.758, 1, new UserStep.Open(8, at("c/a/~b"), UserStep.Opening.TRUNCATE), 0);
+        acts(7138.121, 1, new UserStep.Sync(8), 0);
+        happens(7167.974, new Happening.PowerLost(1, 0));
+        happens(7217.974, new Happening.Started(1));
+        acts(7533.903, 1, new UserStep.MakeDirectories(at("b/a/b")), 0);
+        acts(7744.333, 3, new UserStep.Open(9, at("b/a/b/b"), UserStep.Opening.TRUNCATE), 0);
+        acts(7744.333, 3, new UserStep.Write(9, 16, 4500), 0);
+        acts(7985.269, 1, new UserStep.Open(5, at("b/a/b/c"), UserStep.Opening.TRUNCATE), 2);
+        acts(8430.287, 3, new UserStep.Rename(at("b/a/b/b"), at("t"), RenameMode.NO_REPLACE), 0);
+        acts(8455.418, 3, new UserStep.RemoveDirectory(at("b/a/b")), 0);
+        acts(8810.172, 1, new UserStep.RemoveTree(at("a/c")), 10);
+        acts(8810.172, 1, new UserStep.Open(13, at("a/c"), UserStep.Opening.TRUNCATE), 4);
+        acts(8916.561, 3, new UserStep.Rename(at("t"), at("b/a/b"), RenameMode.REPLACE), 0);
+        acts(9458.854, 1, new UserStep.Open(16, at("~c"), UserStep.Opening.TRUNCATE), 0);
+        acts(9458.854, 1, new UserStep.Open(17, at("~b"), UserStep.Opening.TRUNCATE), 6);
+        acts(9458.854, 1, new UserStep.Write(17, 32, 1), 2);
+        acts(9782.063, 1, new UserStep.RemoveTree(at("b/a")), 0);
+        acts(9782.632, 1, new UserStep.Rename(at("t"), at("b/a"), RenameMode.NO_REPLACE), 0);
+        happens(10027.380, new Happening.PowerLost(1, 59));
+        happens(10077.380, new Happening.Started(1));
+        assertHolds(new Setting(357963, 3, 10000000, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
+    }
 
     @Test
     void directoryWhoseNameIsClaimedIsRemovedOnAReader() {
-acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
-acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
-acts(1242.501, 3, new UserStep.Close(2), 17);
-acts(1242.861, 3, new UserStep.Close(1), 0);
-acts(1904.772, 2, new UserStep.Open(9000003, at("a"), UserStep.Opening.APPEND), 6);
-acts(1904.772, 2, new UserStep.Close(9000003), 0);
-acts(1904.772, 3, new UserStep.Open(9000005, at("a"), UserStep.Opening.TRUNCATE), 0);
-acts(1920.465, 3, new UserStep.Write(9000005, 9000007, 1), 10);
-acts(2014.522, 1, new UserStep.Rename(at("a"), at("a.1"), RenameMode.REPLACE), 0);
-acts(2014.522, 1, new UserStep.Open(9000013, at("a"), UserStep.Opening.APPEND), 3);
-acts(2170.537, 1, new UserStep.Remove(at("a")), 9);
-acts(2665.028, 3, new UserStep.Close(9000005), 8);
-acts(3017.926, 2, new UserStep.MakeDirectories(at("a/b")), 0);
-acts(3019.562, 2, new UserStep.RemoveTree(at("a")), 15);
-acts(3019.562, 2, new UserStep.Open(7, at("a"), UserStep.Opening.TRUNCATE), 0);
-acts(3020.211, 2, new UserStep.Write(7, 12, 2), 22);
-acts(3020.747, 3, new UserStep.MakeDirectories(at("b/b/b")), 6);
-acts(3020.747, 3, new UserStep.Open(8, at("b/b/b/b"), UserStep.Opening.TRUNCATE), 0);
-acts(3216.440, 1, new UserStep.MakeDirectories(at("b/b")), 26);
-acts(3216.440, 1, new UserStep.Open(10, at("b/b/b"), UserStep.Opening.TRUNCATE), 0);
-acts(3217.324, 1, new UserStep.Write(10, 17, 1), 0);
-acts(3218.861, 1, new UserStep.Rename(at("b/b"), at("t"), RenameMode.NO_REPLACE), 7);
-acts(3219.652, 1, new UserStep.MakeDirectories(at("b/b/b")), 6);
-acts(3219.652, 1, new UserStep.Rename(at("t"), at("b/b/b/a"), RenameMode.REPLACE), 0);
-acts(5832.282, 3, new UserStep.Rename(at("b/b/b"), at("t"), RenameMode.NO_REPLACE), 0);
-acts(5832.809, 3, new UserStep.MakeDirectories(at("b/b/b")), 0);
-acts(5836.921, 3, new UserStep.Rename(at("t"), at("b/b/b/a"), RenameMode.REPLACE), 0);
-assertHolds(new Setting(355074, 3, 4000000, true, Long.MAX_VALUE, 200000000, false, false, false, true, true));
-}
+        acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
+        acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(1242.501, 3, new UserStep.Close(2), 17);
+        acts(1242.861, 3, new UserStep.Close(1), 0);
+        acts(1904.772, 2, new UserStep.Open(9000003, at("a"), UserStep.Opening.APPEND), 6);
+        acts(1904.772, 2, new UserStep.Close(9000003), 0);
+        acts(1904.772, 3, new UserStep.Open(9000005, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(1920.465, 3, new UserStep.Write(9000005, 9000007, 1), 10);
+        acts(2014.522, 1, new UserStep.Rename(at("a"), at("a.1"), RenameMode.REPLACE), 0);
+        acts(2014.522, 1, new UserStep.Open(9000013, at("a"), UserStep.Opening.APPEND), 3);
+        acts(2170.537, 1, new UserStep.Remove(at("a")), 9);
+        acts(2665.028, 3, new UserStep.Close(9000005), 8);
+        acts(3017.926, 2, new UserStep.MakeDirectories(at("a/b")), 0);
+        acts(3019.562, 2, new UserStep.RemoveTree(at("a")), 15);
+        acts(3019.562, 2, new UserStep.Open(7, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(3020.211, 2, new UserStep.Write(7, 12, 2), 22);
+        acts(3020.747, 3, new UserStep.MakeDirectories(at("b/b/b")), 6);
+        acts(3020.747, 3, new UserStep.Open(8, at("b/b/b/b"), UserStep.Opening.TRUNCATE), 0);
+        acts(3216.440, 1, new UserStep.MakeDirectories(at("b/b")), 26);
+        acts(3216.440, 1, new UserStep.Open(10, at("b/b/b"), UserStep.Opening.TRUNCATE), 0);
+        acts(3217.324, 1, new UserStep.Write(10, 17, 1), 0);
+        acts(3218.861, 1, new UserStep.Rename(at("b/b"), at("t"), RenameMode.NO_REPLACE), 7);
+        acts(3219.652, 1, new UserStep.MakeDirectories(at("b/b/b")), 6);
+        acts(3219.652, 1, new UserStep.Rename(at("t"), at("b/b/b/a"), RenameMode.REPLACE), 0);
+        acts(5832.282, 3, new UserStep.Rename(at("b/b/b"), at("t"), RenameMode.NO_REPLACE), 0);
+        acts(5832.809, 3, new UserStep.MakeDirectories(at("b/b/b")), 0);
+        acts(5836.921, 3, new UserStep.Rename(at("t"), at("b/b/b/a"), RenameMode.REPLACE), 0);
+        assertHolds(new Setting(355074, 3, 4000000, true, Long.MAX_VALUE, 200000000, false, false, false, true, true));
+    }
 }

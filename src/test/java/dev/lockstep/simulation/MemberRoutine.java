@@ -43,11 +43,12 @@ final class MemberRoutine {
         if (isBounded) {
             then(new Happening.BoundsHistory(FILES));
         }
-        then(switch (random.nextInt(3)) {
-            case 0 -> new Happening.Killed(troubled, 0);
-            case 1 -> new Happening.CutOff(troubled);
-            default -> new Happening.DiskFills(troubled, 0);
-        });
+        then(
+                switch (random.nextInt(3)) {
+                    case 0 -> new Happening.Killed(troubled, 0);
+                    case 1 -> new Happening.CutOff(troubled);
+                    default -> new Happening.DiskFills(troubled, 0);
+                });
         saves(1);
         pause(6_000, 9_000);
         then(new Happening.Healed());
@@ -69,7 +70,10 @@ final class MemberRoutine {
                 last++;
             }
             pause(0, random.nextBoolean() ? 400 : 3_000);
-            then(random.nextInt(3) == 0 ? new Happening.Dies(leaving) : new Happening.Removes(leaving + random.nextInt(last - leaving + 1), leaving));
+            then(
+                    random.nextInt(3) == 0
+                            ? new Happening.Dies(leaving)
+                            : new Happening.Removes(leaving + random.nextInt(last - leaving + 1), leaving));
             pause(500, 3_000);
         }
         if (!hasWitness && random.nextInt(4) == 0) {

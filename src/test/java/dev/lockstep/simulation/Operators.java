@@ -1,11 +1,10 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.cluster.JoinTerms;
-import dev.lockstep.consensus.MemberList;
-import dev.lockstep.model.Retention;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.cluster.Departure;
+import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.history.HolderCount;
@@ -14,6 +13,7 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Retention;
 import dev.lockstep.simulation.Script.Happening;
 import java.io.IOException;
 import java.time.Duration;
@@ -136,7 +136,10 @@ final class Operators {
 
     private void remove(SimulatedMachine at, SimulatedMachine leaving) {
         SimulatedProcess process = at.process();
-        if (process != null && !isRemoving && process.members().voters().contains(leaving.member()) && !process.members().servers().equals(List.of(leaving.member()))) {
+        if (process != null
+                && !isRemoving
+                && process.members().voters().contains(leaving.member())
+                && !process.members().servers().equals(List.of(leaving.member()))) {
             var _ = process.consensus()
                     .readIndex()
                     .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, ASKED_MAX)));
@@ -188,7 +191,8 @@ final class Operators {
         machine.remove();
         before.removeAll(held());
         before.removeIf(lost -> isBounded() && !isWorthMost(lost));
-        before.forEach(lost -> simulation.violation("node " + machine.number() + " leaves with the last copy of " + lost));
+        before.forEach(
+                lost -> simulation.violation("node " + machine.number() + " leaves with the last copy of " + lost));
     }
 
     private void die(SimulatedMachine machine, int left) {
@@ -225,22 +229,28 @@ final class Operators {
         return voters.size() > 2
                 && voters.stream().allMatch(one -> simulation.log().isTogether(voters.getFirst(), one))
                 && members().servers().stream()
-                        .map(one -> Objects.requireNonNull(simulation.machineOf(one.node()).process()).upkeep().holders())
+                        .map(one -> Objects.requireNonNull(
+                                        simulation.machineOf(one.node()).process())
+                                .upkeep()
+                                .holders())
                         .allMatch(count -> count.isComplete() && count.few() == 0);
     }
 
     /// Whether a content is that of a file, or the last version before it.
     private boolean isWorthMost(Content.File content) {
-        return simulation.machines().stream().anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
-            List<Content> best = new ArrayList<>();
-            view.forEachEntry(entry -> best.add(entry.content()));
-            view.forEachHistory(lines -> lines.getLast().state().ifPresent(state -> best.add(state.content())));
-            return view.appliedIndex() >= lastChangeIndex() && best.contains(content);
-        }));
+        return simulation.machines().stream()
+                .anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
+                    List<Content> best = new ArrayList<>();
+                    view.forEachEntry(entry -> best.add(entry.content()));
+                    view.forEachHistory(lines -> lines.getLast().state().ifPresent(state -> best.add(state.content())));
+                    return view.appliedIndex() >= lastChangeIndex() && best.contains(content);
+                }));
     }
 
     private long lastChangeIndex() {
-        return simulation.log().commits().isEmpty() ? 0 : simulation.log().commits().getLast().logIndex();
+        return simulation.log().commits().isEmpty()
+                ? 0
+                : simulation.log().commits().getLast().logIndex();
     }
 
     /// The confirmed contents that are on the disk of a member, or in its memory.
@@ -270,14 +280,19 @@ final class Operators {
                 .filter(Objects::nonNull)
                 .toList();
         for (SimulatedMachine machine : simulation.machines()) {
-            boolean isJoined = members().voters().contains(machine.member()) || members().readers().contains(machine.member());
+            boolean isJoined = members().voters().contains(machine.member())
+                    || members().readers().contains(machine.member());
             if (!isJoined) {
                 simulation.violation("node " + machine.number() + " has not joined");
             }
         }
         for (SimulatedProcess server : servers) {
             requireNothingStaged(server.machine());
-            long versions = server.machine().disk().there(server.machine().state(), ContentStore.HISTORY).children.size();
+            long versions = server.machine()
+                    .disk()
+                    .there(server.machine().state(), ContentStore.HISTORY)
+                    .children
+                    .size();
             if (versions > retention.countMax()) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }

@@ -133,7 +133,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// A new machine, with the next number, joins.
         record Joins(JoinTerms.Duty duty) implements Order {}
 
-        /// The machine is lost with its disk as soon as the status says that any one may fail, and is then removed as by
+        /// The machine is lost with its disk as soon as the status says that any one may fail, and is then removed as
+        /// by
         /// `lockstep members replace`.
         record Dies(int machine) implements Order {}
 

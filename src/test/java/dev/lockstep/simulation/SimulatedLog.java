@@ -1,11 +1,10 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.consensus.MemberList;
-import java.util.stream.Stream;
-import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.consensus.Commit;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.consensus.ReplicatedState;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One ordered log behind the [Consensus] port of any number of nodes, without network, disk or threads of its
@@ -318,12 +318,16 @@ public final class SimulatedLog {
                 lastIndex() + 1,
                 with(now.voters(), member, votes(change)),
                 with(now.learners(), member, isReader || change.standing() == Standing.LEARNER),
-                change.standing() == Standing.WITNESS ? Optional.of(member) : now.witness().filter(one -> !one.equals(member)),
+                change.standing() == Standing.WITNESS
+                        ? Optional.of(member)
+                        : now.witness().filter(one -> !one.equals(member)),
                 with(now.readers(), member, isReader));
     }
 
     private static List<Member> with(List<Member> members, Member member, boolean isIn) {
-        return Stream.concat(members.stream().filter(one -> !one.equals(member)), isIn ? Stream.of(member) : Stream.empty()).toList();
+        return Stream.concat(
+                        members.stream().filter(one -> !one.equals(member)), isIn ? Stream.of(member) : Stream.empty())
+                .toList();
     }
 
     private void admitWhenCaughtUp(MemberChange change, @Nullable Member joining, CompletableFuture<Void> done) {
@@ -417,7 +421,8 @@ public final class SimulatedLog {
 
     private void catchUp(SimulatedNode node, long upTo) {
         SimulatedNode from = leader;
-        boolean isFed = configurations.lastEntry().getValue().all().contains(node.self()) || node.self().equals(newcomer);
+        boolean isFed = configurations.lastEntry().getValue().all().contains(node.self())
+                || node.self().equals(newcomer);
         if (from == null || !hears(node) || !isFed) {
             return;
         }

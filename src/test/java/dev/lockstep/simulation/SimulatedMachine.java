@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.catalog.OrderedStore;
+import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.model.Member;

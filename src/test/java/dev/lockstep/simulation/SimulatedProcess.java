@@ -17,7 +17,6 @@ import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.ReadPoint;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Content;
-import dev.lockstep.model.Member;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.CatalogDriver;

@@ -1,45 +1,52 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.node.JoiningFolder;
-import dev.lockstep.transfer.Holders;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import java.util.OptionalLong;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Digest;
 import dev.lockstep.cluster.Promotion;
-import dev.lockstep.consensus.PeerCalls;
-import dev.lockstep.model.Member;
-import java.util.Objects;
-import java.io.IOException;
-import dev.lockstep.consensus.MemberChange;
-import dev.lockstep.history.Deposit;
-import dev.lockstep.model.Precedence;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import dev.lockstep.consensus.MemberChange.Standing;
-import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.Consensus;
+import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.PeerCalls;
+import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.history.Deposit;
 import dev.lockstep.history.HistoryKeeper;
 import dev.lockstep.history.HolderCount;
 import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.Redundancy;
 import dev.lockstep.history.StagedSweep;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.model.Precedence;
 import dev.lockstep.model.Retention;
 import dev.lockstep.node.HolderSurvey;
+import dev.lockstep.node.JoiningFolder;
 import dev.lockstep.transfer.ContentSearch;
+import dev.lockstep.transfer.Holders;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The background loops of one process that decide about contents and members: pruning, counting and copying, the sweep
 /// of `staged/`, the deposit of a witness, and the promotion of a newcomer.
 final class SimulatedUpkeep {
     private static final Duration PROMOTION_PAUSE = Duration.ofMillis(100);
-    private static final Map<String, Standing> STANDINGS = Map.of("join.enter", Standing.LEARNER, "join.read", Standing.READER, "join.vote", Standing.VOTER, "join.witness", Standing.WITNESS);
+    private static final Map<String, Standing> STANDINGS = Map.of(
+            "join.enter",
+            Standing.LEARNER,
+            "join.read",
+            Standing.READER,
+            "join.vote",
+            Standing.VOTER,
+            "join.witness",
+            Standing.WITNESS);
 
     private final SimulatedProcess process;
     private final Simulation simulation;
@@ -74,11 +81,7 @@ final class SimulatedUpkeep {
                 simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
                 machine,
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
-        this.sweep = new StagedSweep(
-                process.contents(),
-                search,
-                process.replica(),
-                consensus::readIndex);
+        this.sweep = new StagedSweep(process.contents(), search, process.replica(), consensus::readIndex);
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
     }
 
@@ -89,8 +92,14 @@ final class SimulatedUpkeep {
                     process.machine().duty(),
                     process.consensus(),
                     new JoinCalls(),
-                    simulation.machines().stream().map(one -> Target.of(one.member())).toList(),
-                    new JoiningFolder(Precedence.LOG, () -> caughtUpIndex, process.replica(), () -> process.machine().isReader() ? Precedence.THEIRS : Precedence.LOG),
+                    simulation.machines().stream()
+                            .map(one -> Target.of(one.member()))
+                            .toList(),
+                    new JoiningFolder(
+                            Precedence.LOG,
+                            () -> caughtUpIndex,
+                            process.replica(),
+                            () -> process.machine().isReader() ? Precedence.THEIRS : Precedence.LOG),
                     _ -> {}));
         }
         if (process.machine().isWitness()) {
@@ -136,10 +145,13 @@ final class SimulatedUpkeep {
         public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
             Member self = process.machine().member();
             SimulatedProcess asked = simulation.machine(peer.address().port()).process();
-            if (asked == null || asked == process || !simulation.log().isTogether(self, asked.machine().member())) {
+            if (asked == null
+                    || asked == process
+                    || !simulation.log().isTogether(self, asked.machine().member())) {
                 return CompletableFuture.failedFuture(new IOException("no answer"));
             }
-            var _ = asked.consensus().change(new MemberChange(self, Objects.requireNonNull(STANDINGS.get(method), method)));
+            var _ = asked.consensus()
+                    .change(new MemberChange(self, Objects.requireNonNull(STANDINGS.get(method), method)));
             return CompletableFuture.completedFuture(Bytes.EMPTY);
         }
 
@@ -151,7 +163,9 @@ final class SimulatedUpkeep {
         @Override
         public Set<Digest> everywhere(List<Digest> contents) {
             Holders holders = process.transfer().search().holders(contents);
-            return contents.stream().filter(one -> holders.of(one).containsAll(servers())).collect(Collectors.toSet());
+            return contents.stream()
+                    .filter(one -> holders.of(one).containsAll(servers()))
+                    .collect(Collectors.toSet());
         }
 
         @Override
@@ -159,13 +173,16 @@ final class SimulatedUpkeep {
             long logIndex = process.catalog().appliedIndex();
             return areAnswering()
                     && servers().stream()
-                            .map(server -> Objects.requireNonNull(simulation.machineOf(server).process()))
-                            .allMatch(server -> server.asking(() -> server.replica().status().join().placedIndex() >= logIndex));
+                            .map(server -> Objects.requireNonNull(
+                                    simulation.machineOf(server).process()))
+                            .allMatch(server -> server.asking(
+                                    () -> server.replica().status().join().placedIndex() >= logIndex));
         }
 
         @Override
         public boolean areAnswering() {
-            return servers().size() > 1 && process.transfer().search().answering(servers()).containsAll(servers());
+            return servers().size() > 1
+                    && process.transfer().search().answering(servers()).containsAll(servers());
         }
 
         private List<NodeId> servers() {

@@ -1,10 +1,10 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.cluster.JoinTerms.Duty;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.JournalLine;
+import dev.lockstep.cluster.JoinTerms.Duty;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -99,7 +99,8 @@ final class Simulation {
     }
 
     private static Member member(int number) {
-        return new Member(new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
+        return new Member(
+                new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
     /// A new machine, whose node is not started yet.

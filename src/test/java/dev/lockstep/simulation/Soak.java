@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
 /// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
 /// each seed draws its own options from all there are, and with `-Dlockstep.operators=true` as well, each has
-/// [Operators]. With `-Dlockstep.members=true` servers are removed.
+/// [Operators]. With `-Dlockstep.members=true` members come and go.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
