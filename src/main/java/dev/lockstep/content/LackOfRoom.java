@@ -22,6 +22,17 @@ public final class LackOfRoom extends IOException {
         return new LackOfRoom("the disk has too few free inodes");
     }
 
+    /// The kernel has one error for a lack of bytes and of inodes: adds which of the two it is.
+    public static String explained(String reason, ContentStore store) {
+        try {
+            boolean isOfInodes =
+                    reason.contains(Errno.NO_SPACE.text()) && store.room().files() == 0;
+            return isOfInodes ? String.valueOf(forInodes().getMessage()) : reason;
+        } catch (IOException unknown) {
+            return reason;
+        }
+    }
+
     /// The innermost message of a failure that is about a full disk, of this node or of a peer.
     public static Optional<String> reason(@Nullable Throwable failure) {
         Optional<String> reason = Optional.empty();

@@ -5,7 +5,6 @@ import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
-import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
@@ -226,8 +225,9 @@ public final class Redundancy {
 
         private boolean isCurrent(EntryId id, Content content) {
             return parts.catalog()
-                    .read(view -> view.entry(id) instanceof Entry entry
-                            && entry.content().equals(content));
+                    .read(view -> Optional.ofNullable(view.entry(id)))
+                    .filter(entry -> entry.content().equals(content))
+                    .isPresent();
         }
 
         private void ask(List<Digest> due) {

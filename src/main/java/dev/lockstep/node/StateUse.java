@@ -47,7 +47,7 @@ public record StateUse(String part, long files, long bytes, String bound) {
                 return FileVisitResult.CONTINUE;
             }
 
-            /// The node removes files meanwhile, and not every part exists.
+            // The node removes files meanwhile, and not every part exists.
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException gone) {
                 return FileVisitResult.CONTINUE;

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
@@ -196,7 +197,8 @@ final class Steps implements TurnTaker {
                 fetches.add(missing, subject);
             }
             case StepResult.Busy(RelativePath path) -> failed(subject, path, OPEN);
-            case StepResult.Refused(RelativePath path, String reason) -> failed(subject, path, reason);
+            case StepResult.Refused(RelativePath path, String reason) ->
+                failed(subject, path, LackOfRoom.explained(reason, contents));
         }
         return false;
     }

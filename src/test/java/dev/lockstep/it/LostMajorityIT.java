@@ -21,6 +21,7 @@ final class LostMajorityIT {
             Node left = cluster.node(3);
             Node lost = cluster.node(1);
             Files.writeString(lost.folder().resolve("committed"), "on all three");
+            Files.write(lost.folder().resolve("film"), new SelfDescribing("film", 1, 100_000).bytes());
             cluster.awaitSame(SOON);
             lost.kill9();
             cluster.node(2).kill9();
@@ -35,12 +36,25 @@ final class LostMajorityIT {
 
             assertThat(recover(left).output()).contains("in use by");
             left.term();
+            // As if its bytes had not arrived here.
+            Shell.in(
+                    left.state(),
+                    "rm -rf index staged/* history/* '" + left.folder().resolve("film") + "'");
             assertThat(recover(left).code()).isZero();
             left.start();
             cluster.awaitReady(left);
             assertThat(left.face().sync(false, SOON).statusCode()).isEqualTo(200);
             assertThat(left.folder().resolve("committed")).hasContent("on all three");
             assertThat(left.face().history("waiting").get("revisions")).hasSize(1);
+
+            Await.untilAsserted(
+                    "the file without bytes is named",
+                    SOON,
+                    () -> assertThat(Launch.command(left.folder(), "status", "--api", left.http())
+                                    .output())
+                            .contains(
+                                    "No server has the bytes of 1 file.",
+                                    "film: no server has its bytes; save it again"));
 
             lost.start();
             assertThat(lost.awaitEnd().output()).contains("was replaced");
