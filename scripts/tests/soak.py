@@ -167,15 +167,17 @@ class Site:
     def employ(self, folder: Folder, ledger: list[Confirmed]) -> Writer:
         writer = Writer(folder, f"writer{len(self.writers)}", self.chance.randrange(1 << 30), ledger)
         self.writers.append(writer)
-        for step, pause in ((writer.work, 1.0), (writer.append, 0.4)):
+        for step, pause in ((writer.work, 2.5), (writer.append, 0.7)):
             threading.Thread(target=self.repeat, args=(writer, step, pause), daemon=True).start()
         return writer
 
     def repeat(self, writer: Writer, step: Callable[[], None], pause: float) -> None:
         try:
             while not writer.is_retired and self.is_writing.wait():
+                began = time.monotonic()
                 step()
-                time.sleep(random.uniform(0.3, 1.7) * pause)
+                # On a busy machine the programs slow down, too, or no newcomer would ever catch up.
+                time.sleep(random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began))
         except BaseException as failure:
             self.failures.append(failure)
 

@@ -17,7 +17,7 @@ from servers import node_modules, office_share, photo_album
 
 MEGABYTE = 1 << 20
 # The share of the files up to each size: in the log, in parcels, with deltas, over a stream.
-SIZES = ((0.55, 100, 32 << 10), (0.9, 32 << 10, MEGABYTE), (0.98, MEGABYTE, 8 * MEGABYTE), (1, 8 * MEGABYTE, 20 * MEGABYTE))
+SIZES = ((0.55, 100, 32 << 10), (0.93, 32 << 10, MEGABYTE), (0.99, MEGABYTE, 8 * MEGABYTE), (1, 8 * MEGABYTE, 20 * MEGABYTE))
 FILES_MAX = 12
 TREE_FILES_MAX = 30
 LOG_BYTES_MAX = 3 * MEGABYTE

@@ -40,6 +40,7 @@ public final class ContentStore {
     private final GrowingCopies growing;
     private final UndoneContents undone = new UndoneContents(this);
     private final Reservations reservations;
+    private final LostContents lost = new LostContents();
 
     private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
 
@@ -95,6 +96,10 @@ public final class ContentStore {
 
     public UndoneContents undone() {
         return undone;
+    }
+
+    public LostContents lost() {
+        return lost;
     }
 
     // --- staged ---

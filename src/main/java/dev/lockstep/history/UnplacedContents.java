@@ -100,9 +100,7 @@ final class UnplacedContents {
                 .filter(one -> !holders.of(one).isEmpty() && isShort(holders.of(one)))
                 .filter(one -> keepers.lacking(one, holders).indexOf(parts.self()) == 0)
                 .count();
-        if (!unheld.isEmpty()) {
-            parts.replica().repairs().heldByNobody(Set.copyOf(gone));
-        }
+        parts.store().lost().set(gone);
         unheld = Set.copyOf(withoutHolder);
         return again.size() == withoutHolder.size();
     }

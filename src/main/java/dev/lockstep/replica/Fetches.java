@@ -47,7 +47,6 @@ final class Fetches {
     private final Deque<Content.File> alone = new ArrayDeque<>();
     /// Subjects whose contents are being copied to another disk.
     private final Set<Object> copying = new HashSet<>();
-    private Set<Digest> heldByNobody = Set.of();
     private int aloneUnderWay;
     private long smallBytes;
     private long handledIndex;
@@ -154,15 +153,9 @@ final class Fetches {
         }
     }
 
-    void heldByNobody(Set<Digest> gone) {
-        heldByNobody = Set.copyOf(gone);
-    }
-
     /// Why a fetch has failed, if it will not succeed without a person.
     private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
-        return failure != null && heldByNobody.contains(content.digest())
-                ? Optional.of(NOBODY)
-                : LackOfRoom.reason(failure);
+        return failure != null && contents.lost().contains(content) ? Optional.of(NOBODY) : LackOfRoom.reason(failure);
     }
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.content.LostContents;
 import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
@@ -47,6 +48,7 @@ final class Precedences implements TurnTaker {
     private final FolderIndex index;
     private final Locations locations;
     private final UndoneFiles undone;
+    private final LostContents lost;
     private final Background background;
     private final LongSupplier clock;
     /// Groups whose copies could not be kept, oldest first. They count as pending, which bounds their number.
@@ -78,6 +80,7 @@ final class Precedences implements TurnTaker {
         this.index = parts.index();
         this.locations = locations;
         this.undone = parts.undone();
+        this.lost = parts.contents().lost();
         this.background = background;
         this.clock = parts.clock();
     }
@@ -95,9 +98,10 @@ final class Precedences implements TurnTaker {
         return precedence == Precedence.THEIRS;
     }
 
-    /// With [Precedence#OURS], turns a new file into an edit of the entry that has its name.
+    /// With [Precedence#OURS], turns a new file into an edit of the entry that has its name. So does any file
+    /// that is saved where no server has the bytes of the entry.
     Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
-        Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : null;
+        Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
         return theirs != null && proposed.change().first() instanceof Change.Put put
                 ? new Step.ProposedChange(
                         new Change.Put(
@@ -108,6 +112,18 @@ final class Precedences implements TurnTaker {
                                 put.attributes()),
                         List.of(proposed.agreed().getFirst().being(theirs.id(), theirs.revision(), false)))
                 : proposed;
+    }
+
+    private @Nullable Entry lostAt(Step.ProposedChange proposed) {
+        if (lost.isEmpty()
+                || !(proposed.change().first() instanceof Change.Put put)
+                || put.content().isDirectory()) {
+            return null;
+        }
+        Entry entry = put.entry().isPresent()
+                ? catalog.read(view -> view.entry(put.entry().get()))
+                : namesake(proposed);
+        return entry != null && lost.contains(entry.content()) ? entry : null;
     }
 
     /// The file that the catalog has under the name of a new one, and the folder lacks.

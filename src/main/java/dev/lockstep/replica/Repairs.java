@@ -4,14 +4,12 @@ import dev.lockstep.folder.MountedDisks;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.DeletionGuard;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Scans;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /// Interventions in a folder, by an administrator or by a check that has found damage. Thread-safe: each is handed over
@@ -24,7 +22,6 @@ public final class Repairs {
     private final DeletionGuard guard;
     private final Backlog backlog;
     private final Rescans rescans;
-    private final Steps steps;
     private final Executor loop;
 
     Repairs(
@@ -34,7 +31,6 @@ public final class Repairs {
             DeletionGuard guard,
             Backlog backlog,
             Rescans rescans,
-            Steps steps,
             Executor loop) {
         this.index = parts.index();
         this.disks = parts.root().disks();
@@ -43,7 +39,6 @@ public final class Repairs {
         this.guard = guard;
         this.backlog = backlog;
         this.rescans = rescans;
-        this.steps = steps;
         this.loop = loop;
     }
 
@@ -81,11 +76,6 @@ public final class Repairs {
             rescans.compareWithCatalog();
             scans.folder();
         });
-    }
-
-    /// No server holds these contents: their entries are listed as not placeable, so that nobody waits for them.
-    public void heldByNobody(Set<Digest> contents) {
-        loop.execute(() -> steps.heldByNobody(contents));
     }
 
     /// An administrator has confirmed the deletions.

@@ -9,7 +9,6 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Materializer;
 import dev.lockstep.materialize.StepResult;
 import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Problem;
@@ -311,10 +310,6 @@ final class Steps implements TurnTaker {
         attempts.continuePass();
         fetches.start(backlog.handledIndex());
         return fetches.isFull();
-    }
-
-    void heldByNobody(Set<Digest> gone) {
-        fetches.heldByNobody(gone);
     }
 
     void endPass() {

@@ -9,6 +9,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.Proposal;
@@ -89,6 +90,28 @@ final class PrecedenceTest {
         assertThat(node.files()).containsOnlyKeys("site/same", "site/page", "site/added", "site/gone/long ago");
         assertThat(node.entry("site/page").content()).isEqualTo(SoloFolder.file("old page"));
         assertThat(node.entry("site/page").id()).isEqualTo(page);
+        assertThat(node.conflictCopies()).isEmpty();
+        node.close();
+    }
+
+    @Test
+    void fileThatIsSavedWhereNoServerHasTheBytesIsTheNextRevision() throws Exception {
+        SoloFolder node = new SoloFolder(home);
+        node.start();
+        Entry edited = node.peerCreates("edited", "first");
+        node.awaitSettled();
+        Content.File gone = new Content.File(Digest.of(Bytes.utf8("on a former server")), 100_000);
+        node.peerCommits(new Change.Put(
+                node.place("edited"), Optional.of(edited.id()), edited.revision(), gone, edited.attributes()));
+        node.peerCommits(new Change.Put(node.place("new"), Optional.empty(), Revision.NONE, gone, edited.attributes()));
+        node.contents().lost().set(List.of(gone.digest()));
+
+        Files.writeString(node.folder.resolve("edited"), "saved again");
+        Files.writeString(node.folder.resolve("new"), "saved anew");
+        node.barrier(true);
+
+        assertThat(node.entry("edited").content()).isEqualTo(SoloFolder.file("saved again"));
+        assertThat(node.entry("new").content()).isEqualTo(SoloFolder.file("saved anew"));
         assertThat(node.conflictCopies()).isEmpty();
         node.close();
     }

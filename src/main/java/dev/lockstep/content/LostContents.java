@@ -1,0 +1,25 @@
+package dev.lockstep.content;
+
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import java.util.Collection;
+import java.util.Set;
+
+/// The contents of current entries that no server holds, by the last count. Thread-safe.
+public final class LostContents {
+    private volatile Set<Digest> lost = Set.of();
+
+    LostContents() {}
+
+    public void set(Collection<Digest> contents) {
+        lost = Set.copyOf(contents);
+    }
+
+    public boolean isEmpty() {
+        return lost.isEmpty();
+    }
+
+    public boolean contains(Content content) {
+        return content instanceof Content.File file && lost.contains(file.digest());
+    }
+}
