@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
             MembersCommand.At.class,
         })
 final class MembersCommand implements Callable<Integer> {
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final String FORCE = "Go on even if the majority or the last copies of files are lost with NODE.";
 

@@ -13,8 +13,6 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +25,6 @@ public final class ContentStore {
     public static final RelativePath STAGED = RelativePath.ROOT.child(Name.of("staged"));
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
-    private static final int COPY_BUFFER_BYTES = 1 << 16;
-
     private final FolderRoot state;
     private final RelativePath staged;
     private final KeptFiles files;
@@ -40,7 +36,7 @@ public final class ContentStore {
     private final GrowingCopies growing;
     private final UndoneContents undone = new UndoneContents(this);
     private final Reservations reservations;
-    private final LostContents lost = new LostContents();
+    private final UnheldContents lost = new UnheldContents();
 
     private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
 
@@ -98,7 +94,7 @@ public final class ContentStore {
         return undone;
     }
 
-    public LostContents lost() {
+    public UnheldContents lost() {
         return lost;
     }
 
@@ -506,22 +502,6 @@ public final class ContentStore {
             }
             source.copyTo(target);
         }
-        return digestOf(target, content.sizeBytes()).equals(content.digest());
-    }
-
-    /// The digest of a file's first `sizeBytes` bytes.
-    public static Digest digestOf(FileHandle file, long sizeBytes) throws IOException {
-        MessageDigest digester = Digest.digester();
-        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(sizeBytes, 1, COPY_BUFFER_BYTES));
-        long at = 0;
-        while (at < sizeBytes) {
-            int got = file.read(buffer.clear().limit((int) Math.min(buffer.capacity(), sizeBytes - at)), at);
-            if (got < 0) {
-                break;
-            }
-            digester.update(buffer.flip());
-            at += got;
-        }
-        return Digest.finish(digester);
+        return FileDigests.of(target, content.sizeBytes()).equals(content.digest());
     }
 }

@@ -203,7 +203,7 @@ public final class KeptFiles {
 
     private boolean isRight(RelativePath path, Digest digest) throws IOException {
         try (FileHandle file = state.openRead(path)) {
-            return ContentStore.digestOf(file, file.stamp().sizeBytes()).equals(digest);
+            return FileDigests.of(file, file.stamp().sizeBytes()).equals(digest);
         }
     }
 

@@ -101,7 +101,7 @@ final class OpenFile implements OpenContent {
 
     @Override
     public Digest digest() throws IOException {
-        Digest digest = ContentStore.digestOf(file, sizeBytes);
+        Digest digest = FileDigests.of(file, sizeBytes);
         requireUnchanged();
         return digest;
     }

@@ -21,9 +21,6 @@ public final class Reservations {
     /// A reservation that is used up grows by at least so much.
     private static final long STEP_BYTES = 1 << 20;
 
-    /// For file systems that report no size, such as ramfs.
-    private static final long UNLIMITED_BYTES = 1L << 50;
-
     private static final int UNDERRATED_MAX = 1024;
     private static final Room.Maker NOTHING_GIVES_WAY = _ -> false;
 
@@ -52,9 +49,7 @@ public final class Reservations {
     Room room() throws IOException {
         FreeSpace free = state.freeSpace();
         long inodes = free.totalInodes() == 0 ? Long.MAX_VALUE : free.freeInodes();
-        return free.totalBytes() == 0
-                ? new Room(UNLIMITED_BYTES, inodes, UNLIMITED_BYTES)
-                : new Room(free.availableBytes(), inodes, free.totalBytes());
+        return new Room(free.availableBytes(), inodes, free.totalBytes());
     }
 
     boolean hasRoom(long bytes) throws IOException {

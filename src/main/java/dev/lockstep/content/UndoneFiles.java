@@ -148,7 +148,7 @@ public final class UndoneFiles {
 
     private static boolean copyWhole(FileHandle from, Content.File content, FileHandle to) throws IOException {
         return from.copyTo(to, content.sizeBytes()) == content.sizeBytes()
-                && ContentStore.digestOf(to, content.sizeBytes()).equals(content.digest());
+                && FileDigests.of(to, content.sizeBytes()).equals(content.digest());
     }
 
     /// The copy of the earlier version, if that is large, has the same path, and may be written to.

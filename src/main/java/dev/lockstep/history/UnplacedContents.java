@@ -91,8 +91,9 @@ final class UnplacedContents {
         List<Digest> again = withoutHolder.stream().filter(unheld::contains).toList();
         List<Digest> gone = holders.unreached().isEmpty() ? again : List.of();
         nowhere = gone.size();
-        boolean isSilent =
-                keepers.leaving().filter(holders.unreached()::contains).isPresent();
+        boolean isSilent = keepers.leaving()
+                .filter(one -> holders.unreached().contains(one))
+                .isPresent();
         leaving = (isSilent ? again.stream() : asked.stream().filter(one -> keepers.isLeavingWith(holders.of(one))))
                 .map(toPlace::get)
                 .toList();

@@ -1,6 +1,7 @@
 package dev.lockstep.materialize;
 
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.FileDigests;
 import dev.lockstep.content.GrowingCopies;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Staging;
@@ -125,7 +126,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 || now.links() != 1
                 || !now.isAllowedAs(item.stamp())
                 || (isSmall(reached)
-                        && !ContentStore.digestOf(file, reached.sizeBytes()).equals(reached.digest()))) {
+                        && !FileDigests.of(file, reached.sizeBytes()).equals(reached.digest()))) {
             return null;
         }
         // A program may have overwritten bytes in between: the events of this write have the file read again.

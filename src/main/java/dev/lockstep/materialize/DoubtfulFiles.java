@@ -1,6 +1,6 @@
 package dev.lockstep.materialize;
 
-import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.FileDigests;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Location;
@@ -136,7 +136,7 @@ public final class DoubtfulFiles {
         Displaced displaced = one.displaced();
         try (FileHandle file = displaced.file().root().openRead(displaced.file().path())) {
             Stamp stamp = file.stamp();
-            if (!new Content.File(ContentStore.digestOf(file, stamp.sizeBytes()), stamp.sizeBytes())
+            if (!new Content.File(FileDigests.of(file, stamp.sizeBytes()), stamp.sizeBytes())
                     .equals(displaced.content())) {
                 return () -> giveBack(displaced, stamp);
             }

@@ -1,6 +1,6 @@
 package dev.lockstep.materialize;
 
-import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.FileDigests;
 import dev.lockstep.content.Staging;
 import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
@@ -112,7 +112,7 @@ final class ReadLease implements AutoCloseable {
         }
         try {
             return file.stamp().sizeBytes() == expected.sizeBytes()
-                    && ContentStore.digestOf(file, expected.sizeBytes()).equals(expected.digest());
+                    && FileDigests.of(file, expected.sizeBytes()).equals(expected.digest());
         } catch (IOException unreadable) {
             // The disk fails; that is no change by a program.
             return true;

@@ -1,8 +1,8 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.content.LostContents;
 import dev.lockstep.content.UndoneFiles;
+import dev.lockstep.content.UnheldContents;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.materialize.Locations;
@@ -48,7 +48,7 @@ final class Precedences implements TurnTaker {
     private final FolderIndex index;
     private final Locations locations;
     private final UndoneFiles undone;
-    private final LostContents lost;
+    private final UnheldContents lost;
     private final Background background;
     private final LongSupplier clock;
     /// Groups whose copies could not be kept, oldest first. They count as pending, which bounds their number.

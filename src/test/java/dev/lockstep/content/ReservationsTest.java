@@ -77,7 +77,7 @@ final class ReservationsTest {
 
     @Test
     void lackOfInodesIsNamed() throws IOException {
-        free = new FreeSpace(1L << 40, 1L << 39, 1000, 10);
+        free = new FreeSpace(1L << 40, 1L << 39, 10, 1000);
         try (StoreScene scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(MIB))).hasMessageContaining("inodes");
         }

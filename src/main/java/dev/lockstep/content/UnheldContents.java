@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.Set;
 
 /// The contents of current entries that no server holds, by the last count. Thread-safe.
-public final class LostContents {
+public final class UnheldContents {
     private volatile Set<Digest> lost = Set.of();
 
-    LostContents() {}
+    UnheldContents() {}
 
     public void set(Collection<Digest> contents) {
         lost = Set.copyOf(contents);
