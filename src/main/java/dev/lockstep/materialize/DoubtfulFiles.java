@@ -59,9 +59,11 @@ public final class DoubtfulFiles {
     /// @param path    that it had there
     public record Displaced(Location file, Content.File content, EntryId entry, RelativePath path) {}
 
-    /// @param stamp     with which it had the content
-    /// @param isHistory whether the history has the content
-    private record Watched(Displaced displaced, Stamp stamp, boolean isHistory, long untilNanos) {}
+    /// @param stamp          with which it had the content
+    /// @param isHistory      whether the history has the content
+    /// @param isLeaseRefused whether the system has refused a lease on it
+    private record Watched(
+            Displaced displaced, Stamp stamp, boolean isHistory, boolean isLeaseRefused, long untilNanos) {}
 
     /// @param compare receives the paths of files that have returned
     public DoubtfulFiles(
@@ -85,7 +87,7 @@ public final class DoubtfulFiles {
 
     void add(Displaced displaced, Stamp stamp) throws IOException {
         boolean isLinked = takenOut.link(displaced.content(), displaced.file(), stamp);
-        unread.addLast(new Watched(displaced, stamp, isLinked, clock.getAsLong() + WATCHED_NANOS));
+        unread.addLast(new Watched(displaced, stamp, isLinked, false, clock.getAsLong() + WATCHED_NANOS));
         readNext();
     }
 
@@ -144,7 +146,7 @@ public final class DoubtfulFiles {
                 takenOut.copyToHistory(displaced.content(), displaced.file());
             }
             return () -> {
-                compare(new Watched(displaced, stamp, true, one.untilNanos()), false);
+                compare(new Watched(displaced, stamp, true, one.isLeaseRefused(), one.untilNanos()), false);
                 if (watched.size() > WATCHED_MAX) {
                     compare(watched.removeFirst(), true);
                 }
@@ -170,13 +172,17 @@ public final class DoubtfulFiles {
     /// Removes the staged name if the file is unchanged, and no program is expected to write to it any more.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
-        try (ReadLease lease = new ReadLease(displaced.file(), displaced.content())) {
-            boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
+        boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
+        // In place of a lease the open files of all processes are read, which is too slow for every look.
+        boolean asks = isOver || !one.isLeaseRefused();
+        try (ReadLease lease = asks ? new ReadLease(displaced.file(), displaced.content()) : null) {
             if (!isUnchanged(displaced, one.stamp())) {
                 unread.addLast(one);
                 readNext();
-            } else if (lease.isCertain() ? lease.isBusy() : !isOver) {
+            } else if (lease == null || lease.isBusy()) {
                 watched.addLast(one);
+            } else if (!lease.isCertain() && !isOver) {
+                watched.addLast(new Watched(displaced, one.stamp(), one.isHistory(), true, one.untilNanos()));
             } else {
                 displaced.file().root().unlink(displaced.file().path());
                 takenOut.contents().files().wasVerified(displaced.content().digest(), one.stamp());

@@ -17,13 +17,16 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -124,11 +127,34 @@ final class ReplacedFilesTest {
     void fileIsNotLeasedWhereProgramsFindIt() throws Exception {
         solo.stop();
         Set<Path> leased = ConcurrentHashMap.newKeySet();
-        solo.seen = root -> leasing(root, leased);
+        solo.seen = root -> leasing(root, leased, true);
         solo.start();
         replaceByPeer("two");
         solo.awaitSettled();
         assertThat(leased).isNotEmpty().noneMatch(path -> path.startsWith(solo.folder));
+    }
+
+    /// Without a lease, each such question reads the open files of all processes, and the folder's work waits.
+    @Test
+    void withoutLeasesWritersAreNotSoughtWhileAReplacedFileIsWatched() throws Exception {
+        solo.stop();
+        List<Path> asked = new CopyOnWriteArrayList<>();
+        solo.seen = root -> leasing(root, asked, false);
+        solo.start();
+        replaceByPeer("two");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(3));
+        asked.clear();
+
+        for (int i = 0; i < 10; i++) {
+            solo.pass(Duration.ofSeconds(3));
+        }
+
+        assertThat(asked).isEmpty();
+        assertThat(solo.names("staged")).hasSize(1);
+        solo.pass(Duration.ofMinutes(1));
+        solo.untilAsserted(() -> assertThat(solo.names("staged")).isEmpty());
+        assertThat(history("one")).hasContent("one");
     }
 
     /// Programs that watch the folder forget a file if its last event is a removal.
@@ -190,7 +216,7 @@ final class ReplacedFilesTest {
     }
 
     /// A root that records the files for which a lease is requested.
-    private static FolderRoot leasing(FolderRoot real, Set<Path> leased) {
+    private static FolderRoot leasing(FolderRoot real, Collection<Path> leased, boolean isGranted) {
         return observed(
                 real,
                 _ -> {},
@@ -204,7 +230,9 @@ final class ReplacedFilesTest {
                                         leased.add(real.location()
                                                 .resolve(file.path().toString()));
                                     }
-                                    return invoke(method, file, given);
+                                    return method.getName().equals("isLeased") && !isGranted
+                                            ? (Object) false
+                                            : invoke(method, file, given);
                                 }));
     }
 
