@@ -5,6 +5,8 @@ x-node: &node
   restart: unless-stopped
   # To ask the kernel whether a program has a file open.
   cap_add: [LEASE]
+  # A node that is killed before its last sync takes the next boot for a power loss.
+  stop_grace_period: 90s
 
 services:
   node1:

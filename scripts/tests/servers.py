@@ -154,7 +154,7 @@ class Server:
         for number in signals:
             self.signal(number)
             time.sleep(0.05)
-        self.process.wait(30)
+        self.process.wait(90)
 
     def edit_tree(self, chance):
         """Copies or moves in, renames, edits or deletes one tree that nobody else touches."""

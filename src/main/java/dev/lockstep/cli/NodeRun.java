@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs one node in this process until it is stopped.
 final class NodeRun {
     /// Time limit for stopping. After that, the process ends without a clean record of the run, and the next boot
-    /// counts as a power loss. Docker kills a container after 10 s.
-    private static final long STOP_SECONDS = 8;
+    /// counts as a power loss. The last sync waits for all that programs have written, and systemd waits for 90 s.
+    private static final long STOP_SECONDS = 80;
 
     private NodeRun() {}
 

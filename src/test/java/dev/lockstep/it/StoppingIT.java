@@ -60,6 +60,22 @@ final class StoppingIT {
         cluster.awaitSame(SOON);
     }
 
+    /// Otherwise the next boot would count as a power loss, and undo the deletions and renames of the last seconds.
+    @Test
+    void nodeWaitsForItsLastSyncOnASlowDisk() throws Exception {
+        LocalCluster cluster = SHARED.cluster();
+        Node slow = cluster.node(3);
+        slow.kill9();
+        slow.startUnder(List.of(
+                "strace", "-Dfqq", "--seccomp-bpf", "-o", "/dev/null", "-e", "inject=syncfs:delay_enter=9000000"));
+        cluster.startAll();
+
+        Shell.Ended _ = slow.term();
+
+        assertThat(slow.state().resolve("run")).content().contains("clean true");
+        cluster.startAll();
+    }
+
     private static void write(Path folder, AtomicBoolean isDone) {
         try {
             for (int i = 0; !isDone.get() && i < 20_000; i++) {
