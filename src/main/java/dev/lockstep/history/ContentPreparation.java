@@ -1,6 +1,7 @@
 package dev.lockstep.history;
 
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.catalog.NameHistory;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -35,8 +36,9 @@ record ContentPreparation(ContentSearch search, Edits edits) {
         return edits.isSpread(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
     }
 
+    /// Asked for each file of a rewind, so it must not read the journal as [NameHistory] does.
     private Set<NodeId> undoers(Content.File file, RelativePath path) {
-        return FolderHistory.undoers(edits.read(view -> view.versions(path).records()).stream()
+        return FolderHistory.undoers(edits.read(view -> view.history(path, NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));
     }
 

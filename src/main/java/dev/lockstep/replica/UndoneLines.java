@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.catalog.NameHistory;
 import dev.lockstep.content.UnsentLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -110,7 +111,7 @@ final class UndoneLines implements TurnTaker {
 
     /// The last run may have ended between the commit of a line and its removal from the queue.
     private boolean isRecorded(Change.Undone change) {
-        return parts.catalog().walk(view -> view.versions(change.place().path()).records()).stream()
+        return parts.catalog().read(view -> view.history(change.place().path(), NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
                         && line.by().node().equals(parts.node()))
                 .flatMap(line -> line.state().stream())
