@@ -65,7 +65,12 @@ public record Departure(
     /// Whether the servers are still counting or copying, so that waiting helps.
     public boolean isPreparing() {
         return majority().isEmpty()
-                && (!uncounted().isEmpty() || holdings.values().stream().anyMatch(one -> one.few() > 0));
+                && (!isCounted() || holdings.values().stream().anyMatch(one -> one.few() > 0));
+    }
+
+    /// Whether [#losses] can name all files.
+    public boolean isCounted() {
+        return uncounted().isEmpty();
     }
 
     /// The losses if the voter leaves now, each as a clause for people; none if it can leave.
@@ -77,7 +82,7 @@ public record Departure(
                         .thenComparing(one -> one.lastFiles().toString()))
                 .map(this::lastCopies)
                 .ifPresent(losses::add);
-        if (losses.isEmpty() && !uncounted().isEmpty()) {
+        if (losses.isEmpty() && !isCounted()) {
             losses.add(
                     String.join(", ", uncounted()) + " cannot say yet which files only " + leaving.node() + " holds");
         }

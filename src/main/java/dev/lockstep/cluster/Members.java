@@ -173,7 +173,7 @@ public final class Members implements FoundingAnswers.MemberView {
         long beganNanos = System.nanoTime();
         while (true) {
             Departure departure = Departure.survey(consensus.members(), leaving, logIndex, survey);
-            Duration patience = isForced.test(departure) ? FORCED_PATIENCE : PATIENCE;
+            Duration patience = isForced.test(departure) && departure.isCounted() ? FORCED_PATIENCE : PATIENCE;
             if (departure.isPreparing() && System.nanoTime() - beganNanos < patience.toNanos()) {
                 Thread.sleep(RETRY);
             } else if (departure.losses().isEmpty() || isForced.test(departure)) {
