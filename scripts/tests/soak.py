@@ -476,6 +476,9 @@ def main() -> None:
         (away if options.away else soak)(site, options)
     except BaseException:
         for machine in site.machines:
+            if hasattr(machine, "process"):
+                # The stacks of its threads go to its log.
+                machine.signal(signal.SIGQUIT)
             for folder in machine.folders.values():
                 print(folder.request("/v1/status", seconds=5)[1].decode(), file=sys.stderr)
         print(f"the logs are in {home}", file=sys.stderr)
