@@ -21,7 +21,9 @@ if [ -z "${BASE:-}" ] && [ ! -f "$root/target/classes/dashboard/marked.esm.js" ]
   echo "dashboard.sh: its libraries are missing; fetch them: mvn process-resources" >&2
   exit 1
 fi
-export CHROMIUM
+# Most tests need only the engine, without windows and extensions.
+CHROMIUM_SHELL=$(command -v chromium-headless-shell || true)
+export CHROMIUM CHROMIUM_SHELL
 
 cd -- "$root/src/test/browser"
 [ -d node_modules ] || npm install --no-package-lock --no-audit --no-fund --silent

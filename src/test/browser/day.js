@@ -7,7 +7,7 @@ import { connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import assert from 'node:assert/strict';
 import { freeAddress, RealNode } from './node.js';
-import { browser, close, everywhere, open, said, test } from './tools.js';
+import { browser, close, everywhere, inWholeBrowser, open, said, test } from './tools.js';
 
 /** How many files the large folder has, and its largest directory. */
 const [MANY, IN_ONE] = (process.env.FILES ?? '12000,10500').split(',').map(Number);
@@ -237,15 +237,15 @@ We are **open** on *weekdays* &amp; Saturdays. See [the log](4%20long.log) or [t
 `;
 
 async function previews() {
-    await task('documents, films and long texts fill the window, one after the other', async () => {
-        const maker = await browser.newPage();
+    await task('documents, films and long texts fill the window, one after the other', () => inWholeBrowser(async whole => {
+        const maker = await whole.newPage();
         await maker.setContent('<h1>An offer</h1><p>Twelve lamps.</p>');
         const lines = Array.from({ length: 20_000 }, (_, i) => `Zeile ${i}: größer\n`).join('');
         write({ 'look/1 offer.pdf': await maker.pdf(), 'look/2 hours.md': MARKDOWN, 'look/4 long.log': lines });
         write({ 'look/3 film.webm': Buffer.from(await maker.evaluate(film)) });
         await maker.close();
         sync();
-        const page = await visit('files/look/');
+        const page = await open('files/look/', real.address, whole);
         const viewer = page.getByRole('dialog');
         const [pdf] = await Promise.all([page.waitForResponse(/offer\.pdf.*show/), page.getByRole('link', { name: '1 offer.pdf' }).click()]);
         assert.equal(pdf.headers()['content-type'], 'application/pdf');
@@ -266,7 +266,7 @@ async function previews() {
         await press(page, 'Escape');
         await focusIsAt(page, '4 long.log');
         await close(page);
-    });
+    }));
 }
 
 async function drop(page, paths) {

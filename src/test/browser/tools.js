@@ -18,13 +18,24 @@ const ONLY = process.env.ONLY ?? '';
 
 export const node = new RecordedNode();
 export const base = process.env.BASE ?? (await node.start());
-export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu'] });
+const launch = executablePath => chromium.launch({ executablePath, args: ['--disable-gpu'] });
+export const browser = await launch(process.env.CHROMIUM_SHELL || process.env.CHROMIUM);
+
+/** Runs a check in a Chromium with all its parts, such as the viewer for PDF. It needs twice the processor time. */
+export async function inWholeBrowser(check) {
+    const whole = await launch(process.env.CHROMIUM);
+    try {
+        await check(whole);
+    } finally {
+        await whole.close();
+    }
+}
 
 // ---- tools ----------------------------------------------------------------------------------------------------------
 
 /** Opens a page that must not complain about anything. */
-export async function open(address, origin = base) {
-    const context = await browser.newContext({
+export async function open(address, origin = base, inBrowser = browser) {
+    const context = await inBrowser.newContext({
         viewport: { width: 1440, height: 900 },
         timezoneId: 'UTC',
         permissions: ['clipboard-write'],
