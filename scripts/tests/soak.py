@@ -415,7 +415,8 @@ def scribble(site: Site) -> None:
 def soak(site: Site, options: argparse.Namespace) -> None:
     folders = (FIRST,) if options.witness else (FIRST, SECOND)
     site.admit(site.add("server", folders))
-    site.admit(site.add("server", folders), site.add("witness" if options.witness else "server"), site.add("reader"))
+    site.admit(site.add("server", folders))
+    site.admit(site.add("witness" if options.witness else "server"), site.add("reader"))
     names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]
     troubles, left, rounds = Troubles(site), [], 0
     site.is_writing.set()

@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import java.time.Duration;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -17,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// While entries are under way, only the regular heartbeats are sent besides them, because Ratis adds no commit
 /// index to a message that overtakes entries.
 final class EntrySender extends GrpcLogAppender {
+    /// Longer than it takes to note a confirmation that has just arrived.
+    private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
     private final long term;
     private volatile long sentCommitIndex = -1;
+    private long entriesSentNanos = System.nanoTime();
 
     EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
@@ -58,6 +63,7 @@ final class EntrySender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean mustWait)
             throws RaftLogIOException {
+        repeatIfUnconfirmed();
         boolean hasEntries = hasAppendEntries();
         boolean isNeeded = hasEntries
                 ? !mustWait || getHeartbeatWaitTimeMs() <= 0
@@ -66,8 +72,23 @@ final class EntrySender extends GrpcLogAppender {
                 isNeeded ? super.newAppendEntriesRequest(callId, mustWait || !hasEntries) : null;
         if (request != null) {
             sentCommitIndex = request.getLeaderCommit();
+            entriesSentNanos = request.getEntriesCount() > 0 ? System.nanoTime() : entriesSentNanos;
         }
         return request;
+    }
+
+    /// If a connection ends with the confirmation of the last entries, Ratis 3.3.0 waits for that of the next one:
+    /// the answer to a heartbeat confirms nothing. A new leader takes no entry before its first one is committed,
+    /// so it would wait for ever.
+    private void repeatIfUnconfirmed() {
+        long last = getFollower().getNextIndex() - 1;
+        if (last > getFollower().getMatchIndex()
+                && last > getRaftLog().getLastCommittedIndex()
+                && !hasAppendEntries()
+                && !hasPendingDataRequests()
+                && System.nanoTime() - entriesSentNanos > UNCONFIRMED_NANOS) {
+            getFollower().setNextIndex(last);
+        }
     }
 
     /// Whether the follower has a committed entry and has not been sent its commit index.

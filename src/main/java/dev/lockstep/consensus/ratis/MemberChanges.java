@@ -8,6 +8,7 @@ import dev.lockstep.consensus.MemberChange.Standing;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -64,39 +65,40 @@ record MemberChanges(
                         .setListenersInNewConf(RaftMembers.learners(learners, change))
                         .build());
         senders.keepMembers(division);
-        ScheduledFuture<?> feeding =
-                timer.scheduleAtFixedRate(() -> feed(change), FEED_MILLIS, FEED_MILLIS, TimeUnit.MILLISECONDS);
+        CompletableFuture<Long> changed;
         try {
-            return server.setConfigurationAsync(request)
-                    .thenApply(reply -> checked(reply).getLogIndex())
-                    .whenComplete((index, failure) -> feeding.cancel(false));
+            changed = server.setConfigurationAsync(request)
+                    .thenApply(reply -> checked(reply).getLogIndex());
         } catch (IOException refused) {
-            feeding.cancel(false);
             return CompletableFuture.failedFuture(refused);
         }
+        ScheduledFuture<?> feeding =
+                timer.scheduleAtFixedRate(() -> feed(change, changed), FEED_MILLIS, FEED_MILLIS, TimeUnit.MILLISECONDS);
+        return changed.whenComplete((index, failure) -> feeding.cancel(false));
     }
 
     /// Keeps a joining node supplied with entries. Ratis sends it entries only while new ones arrive, so on an
     /// idle cluster this method writes empty ones. Ratis drops a silent joining node only while no entries
     /// arrive, or when this node stops leading; until then it accepts no other change. So this method stops
-    /// writing entries when the joining node falls silent, and later gives up leadership.
-    private void feed(MemberChange change) {
+    /// writing entries when the joining node falls silent, and later gives up leadership. It does so at once if
+    /// the sender has failed, because Ratis starts only those of members again.
+    private void feed(MemberChange change, CompletableFuture<Long> changed) {
         RaftPeerId joiner = RaftMembers.peerId(change.member());
         boolean isComing = change.standing() != Standing.GONE && !RaftMembers.isIn(joiner, division.getRaftConf());
-        long silentMillis = isComing ? silentMillis(joiner) : 0;
+        long silentMillis = isComing ? silentMillis(joiner).orElse(Long.MAX_VALUE) : 0;
         if (silentMillis < SILENT_MILLIS) {
             writeNothing.run();
-        } else if (silentMillis > LOST_MILLIS) {
+        } else if (silentMillis > LOST_MILLIS && !changed.isDone()) {
             var _ = transfer(null);
         }
     }
 
-    long silentMillis(RaftPeerId peer) {
+    /// @return empty if no sender runs for the peer
+    OptionalLong silentMillis(RaftPeerId peer) {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getId().getId().equals(peer.toByteString()))
                 .mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs)
-                .findFirst()
-                .orElse(0);
+                .findFirst();
     }
 
     /// @param to null for any node that is elected

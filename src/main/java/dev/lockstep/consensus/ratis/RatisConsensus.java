@@ -427,7 +427,7 @@ public final class RatisConsensus implements Consensus {
         DivisionInfo info = division.getInfo();
         Set<RaftPeer> unheard = new HashSet<>(info.isLeader() || info.getLeaderId() == null ? peers() : List.of());
         unheard.removeIf(peer -> peer.getId().equals(server.getId())
-                || (info.isLeader() && changes.silentMillis(peer.getId()) < UNHEARD_MILLIS));
+                || (info.isLeader() && changes.silentMillis(peer.getId()).orElse(0) < UNHEARD_MILLIS));
         return unheard;
     }
 

@@ -19,6 +19,7 @@ final class Cable implements AutoCloseable {
     /// Counts the cuts and the repairs: odd while it is cut.
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
+    private volatile boolean losesAnswers;
 
     Cable(Address node) throws IOException {
         this.node = node;
@@ -39,6 +40,17 @@ final class Cable implements AutoCloseable {
     /// For new connections.
     void repair() {
         changes.incrementAndGet();
+    }
+
+    /// The node's bytes vanish until [#reset].
+    void loseAnswers() {
+        losesAnswers = true;
+    }
+
+    /// Closes all connections, so that both sides notice it.
+    void reset() {
+        sockets.forEach(Cable::close);
+        losesAnswers = false;
     }
 
     /// How many connections were opened in vain since it was cut.
@@ -83,7 +95,8 @@ final class Cable implements AutoCloseable {
                 if (changes.get() != made) {
                     return;
                 }
-                to.getOutputStream().write(bytes, 0, Math.max(0, size));
+                boolean isLost = losesAnswers && from.getPort() == node.port();
+                to.getOutputStream().write(bytes, 0, isLost ? 0 : Math.max(0, size));
             } catch (IOException ended) {
                 size = -1;
             }

@@ -2,6 +2,9 @@ package dev.lockstep.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.consensus.MemberChange;
+import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,8 +13,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +59,66 @@ final class EntrySenderIT {
                 // Besides a heartbeat now and then.
                 assertThat(received.size()).isLessThan(2 * PROPOSALS + PROPOSALS / 2);
             }
+        }
+    }
+
+    /// No further entry has to follow: a new leader takes none before its first one is committed.
+    @Test
+    void entryIsCommittedAlthoughItsOnlyConfirmationWasLost() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            List<Cable> cables = cluster.layCables();
+            cluster.beSilentFor(Duration.ofSeconds(6));
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member leader = cluster.leader();
+            List<Member> followers = cluster.founders().stream()
+                    .filter(member -> !member.equals(leader))
+                    .toList();
+            cluster.stop(followers.getLast());
+            Cable cable = cables.get(cluster.founders().indexOf(followers.getFirst()));
+            RaftLog log = ((RatisConsensus) cluster.log(followers.getFirst())).division.getRaftLog();
+            long before = log.getFlushIndex();
+
+            cable.loseAnswers();
+            var _ = cluster.log(leader).propose(Bytes.utf8("unconfirmed"));
+            cluster.await("the follower has the entry", () -> log.getFlushIndex() > before);
+            cable.reset();
+
+            cluster.await(
+                    "it is committed", () -> cluster.state(leader).commands().contains("unconfirmed"));
+        }
+    }
+
+    @Test
+    void newcomerJoinsAlthoughItsFirstSenderFails() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member newcomer = RatisCluster.newcomer(4);
+            cluster.start(newcomer);
+            AtomicBoolean hasFailed = new AtomicBoolean();
+            CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
+                if (arguments[0] instanceof AppendEntriesRequestProto message
+                        && message.getServerRequest()
+                                .getReplyId()
+                                .equals(RaftMembers.peerId(newcomer).toByteString())
+                        && !hasFailed.getAndSet(true)) {
+                    throw new IllegalStateException("the sender fails");
+                }
+                return false;
+            });
+
+            cluster.await(
+                    "the newcomer is a learner",
+                    () -> !cluster.ended(
+                                    "the change",
+                                    cluster.log(cluster.founders().getFirst())
+                                            .change(new MemberChange(newcomer, Standing.LEARNER)))
+                            .isCompletedExceptionally());
+
+            assertThat(hasFailed).isTrue();
+            cluster.await(
+                    "it has the log", () -> cluster.state(newcomer).commands().contains("first"));
         }
     }
 
