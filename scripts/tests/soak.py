@@ -206,6 +206,17 @@ class Site:
                 until(f"{folder} is at rest", lambda: self.is_at_rest(folder))
             yield
 
+    @contextlib.contextmanager
+    def losing_files(self, machine: Machine) -> Iterator[None]:
+        """If one of two servers loses its files, the other folder has the only copies: no program may overwrite them."""
+        folders = [name for name in machine.folders if machine.role == "server" and len(self.having(name, "server")) == 2]
+        with contextlib.ExitStack() as pauses:
+            for writer in (writer for writer in self.writers if any(writer.ledger is self.ledgers[name] for name in folders)):
+                pauses.enter_context(writer.paused())
+            yield
+            for name in folders:
+                until(f"{name} is at rest", lambda: self.is_at_rest(name))
+
     def differences(self, folder: str) -> list[str]:
         expected = {path: digest for writer in self.writers if writer.ledger is self.ledgers[folder]
                     for path, digest in writer.expected().items()}
@@ -374,20 +385,24 @@ class Troubles:
             machine.start("node")
             until("it is up", machine.is_up)
             self._pause(4)
-            with self._site.at_rest():
-                machine.end(signal.SIGTERM)
-                machine.release_disk()
-                os.rename(machine.disk + ".image", machine.disk)
-                machine.boot()
-            until("it is up", machine.is_up)
+            with self._site.losing_files(machine):
+                with self._site.at_rest():
+                    machine.end(signal.SIGTERM)
+                    machine.release_disk()
+                    os.rename(machine.disk + ".image", machine.disk)
+                    machine.boot()
+                until("it is up", machine.is_up)
 
     def replaced(self) -> None:
         machine = self._dispensable()
-        with self._site.at_rest():
-            self._site.discard(machine)
-        self._pause(6)
-        self._site.order(self._other_server(machine), "replace", machine.name)
-        self._site.admit(self._site.add(machine.role, name=machine.name))
+        with self._site.losing_files(machine):
+            with self._site.at_rest():
+                self._site.discard(machine)
+            self._pause(6)
+            self._site.order(self._other_server(machine), "replace", machine.name)
+            successor = self._site.add(machine.role, name=machine.name)
+            until(f"{successor.name} has joined", successor.has_joined)
+        self._site.admit(successor)
 
     def exchanged(self) -> None:
         """A new machine joins, and an old one is removed at once. A cluster has one witness at most."""
