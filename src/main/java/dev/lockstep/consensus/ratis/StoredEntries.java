@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -130,8 +131,31 @@ final class StoredEntries {
     /// Returns once the entries are in the log in memory.
     private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
             throws IOException {
-        LearnersTimer.end(division(request.getServerRequest()));
-        return server.appendEntriesAsync(request);
+        RaftServer.Division division = division(request.getServerRequest());
+        LearnersTimer.end(division);
+        TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
+        boolean isBeforeMembers = division.getRaftConf().getLogEntryIndex() > last.getIndex();
+        return isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))
+                ? confirmAgain(request, last)
+                : server.appendEntriesAsync(request);
+    }
+
+    /// Answers a request whose entries are all in the log, by a heartbeat. Ratis 3.3.0 would forget each change of
+    /// members after the first of them, although its entry stays.
+    private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
+            throws IOException {
+        AppendEntriesRequestProto heartbeat = request.toBuilder()
+                .clearEntries()
+                .setPreviousLog(last.toProto())
+                .build();
+        return server.appendEntriesAsync(heartbeat).thenApply(reply -> {
+            AppendEntriesReplyProto.Builder answer = reply.toBuilder().setIsHearbeat(false);
+            return reply.getResult() == AppendResult.SUCCESS
+                    ? answer.setMatchIndex(last.getIndex())
+                            .setNextIndex(last.getIndex() + 1)
+                            .build()
+                    : answer.build();
+        });
     }
 
     private AppendEntriesReplyProto onceStored(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {

@@ -14,6 +14,7 @@ import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -115,6 +116,30 @@ final class AppendedEntriesIT {
                 .isCompleted();
         mayWrite.countDown();
         assertThat(cluster.ended("the old leader", old)).isCompletedExceptionally();
+    }
+
+    /// After an error the leader may begin again far back, and then skip the rest that the follower has.
+    @Test
+    void entriesThatComeAgainUndoNoLaterChangeOfMembers() throws IOException {
+        mayWrite.countDown();
+        LogEntryProto members = LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(2)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllPeers(cluster.founders().subList(0, 2).stream()
+                                .map(member -> RaftMembers.peer(member).getRaftPeerProto())
+                                .toList()))
+                .build();
+        var all = server.appendEntriesAsync(
+                request(1, 2).toBuilder().addEntries(members).build());
+        assertThat(cluster.ended("all entries", all)).isCompleted();
+
+        AppendEntriesReplyProto again = cluster.ended("the first ones", server.appendEntriesAsync(request(1, 2)))
+                .join();
+
+        assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
+        assertThat(again.getMatchIndex()).isEqualTo(1);
+        assertThat(again.getIsHearbeat()).isFalse();
     }
 
     /// Ratis keeps in memory all that is not applied: a node that comes back to a long log would end.
