@@ -99,6 +99,8 @@ class Network:
 class Server:
     """A node, and a program that edits files of its own in the folder all the time."""
 
+    STOP_SECONDS = 30
+
     def __init__(self, network, home, number, disk_size="2G"):
         self.space = network.space(number)
         self.program = PROGRAM
@@ -154,7 +156,7 @@ class Server:
         for number in signals:
             self.signal(number)
             time.sleep(0.05)
-        self.process.wait(90)
+        self.process.wait(self.STOP_SECONDS)
 
     def edit_tree(self, chance):
         """Copies or moves in, renames, edits or deletes one tree that nobody else touches."""

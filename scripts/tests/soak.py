@@ -59,6 +59,9 @@ def bytes_below(directory: str) -> int:
 
 
 class Machine(Server):
+    # Beside busy loops a node may need all the time that it allows itself.
+    STOP_SECONDS = 90
+
     def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
         super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "16G")
         self.name, self.role = name, role

@@ -102,8 +102,9 @@ public record RunRecord(
         return before.isRecovering || (!before.isClean && !isSameMachine);
     }
 
+    /// A sync point that was under way at an orderly end may come after it.
     public RunRecord synced(long logIndex, long nowMillis) {
-        return new RunRecord(boot, folder, state, false, false, logIndex, nowMillis);
+        return new RunRecord(boot, folder, state, isClean, false, logIndex, nowMillis);
     }
 
     /// For a disk failure: writes since the last sync point may be lost.

@@ -89,6 +89,11 @@ final class RunRecordTest {
     }
 
     @Test
+    void syncPointThatEndsAfterTheRunLeavesItsEndOrderly() throws Exception {
+        assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
+    }
+
+    @Test
     void anotherBootAfterOrderlyEndIsNoLoss() throws Exception {
         assertThat(next("two", before.ended()).isRecovering()).isFalse();
     }
