@@ -449,7 +449,7 @@ public final class Node implements AutoCloseable {
 
     public boolean isReady() {
         ConsensusStatus status = consensus.status();
-        return replica.isRecovered()
+        return replica.isRepaired()
                 && !lastRun.isRecovering(replica.handledIndex())
                 && readiness.isReady(
                         sources.catchUp().isDone() && replica.status().join().isFirstScanDone(),

@@ -73,7 +73,7 @@ final class Planning implements TurnTaker {
         return catalog.appliedIndex() <= backlog.handledIndex()
                 && observation.isComplete()
                 && !proposals.isAnyEarlier()
-                && recovery.markDamaged(backlog.dirty(), nowNanos);
+                && recovery.markDamaged(nowNanos);
     }
 
     /// @return false if the loop still lacks a commit of the catalog

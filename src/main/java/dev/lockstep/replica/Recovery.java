@@ -1,12 +1,15 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.model.EntryId;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.Scans;
 import dev.lockstep.scan.StampProof;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// loss files that lost their bytes. Also gives [DoubtfulFiles] its turn. Owned by the control loop.
 final class Recovery implements TurnTaker {
     private static final long NANOS_MAX = 60_000_000_000L;
+    private static final long LOOK_NANOS = 50_000_000L;
 
     private final Leftovers leftovers;
     private final Function<PowerLoss, AfterPowerLoss> repairs;
     private final StampProof proof;
     private final Scans scans;
     private final Background background;
+    private final DirtySet dirty;
+    /// The entries that differed when all damage was found, and have not been placed since.
+    private final Set<EntryId> damaged = new HashSet<>();
     private long endsNanos;
+    private volatile boolean isRepaired = true;
     /// Null once the folder was scanned after a power loss.
     private volatile @Nullable AfterPowerLoss afterPowerLoss;
 
@@ -29,12 +37,14 @@ final class Recovery implements TurnTaker {
             Function<PowerLoss, AfterPowerLoss> repairs,
             StampProof proof,
             Scans scans,
-            Background background) {
+            Background background,
+            DirtySet dirty) {
         this.leftovers = leftovers;
         this.repairs = repairs;
         this.proof = proof;
         this.scans = scans;
         this.background = background;
+        this.dirty = dirty;
     }
 
     /// Call this before the loop starts.
@@ -48,6 +58,7 @@ final class Recovery implements TurnTaker {
     private void after(PowerLoss loss) {
         proof.doubt(loss.sinceNanos(), loss.beforeNanos());
         afterPowerLoss = repairs.apply(loss);
+        isRepaired = false;
     }
 
     /// Call this before anything is scanned.
@@ -65,21 +76,36 @@ final class Recovery implements TurnTaker {
         return afterPowerLoss == null;
     }
 
+    /// Whether the damaged files are whole again, too. A program that continued a short one would make a conflict
+    /// with itself. Files are no longer waited for once none has been placed for a minute. Any thread.
+    boolean isRepaired() {
+        return isRepaired;
+    }
+
     @Override
     public void step(long nowNanos) {
         leftovers.settleDisks(afterPowerLoss);
         leftovers.doubtful().step();
+        if (!isRepaired && isDone()) {
+            if (damaged.retainAll(dirty.entries())) {
+                endsNanos = nowNanos + NANOS_MAX;
+            } else if (nowNanos - endsNanos >= 0) {
+                damaged.clear();
+            }
+            isRepaired = damaged.isEmpty();
+        }
     }
 
     @Override
     public long restNanos(long nowNanos) {
-        return leftovers.doubtful().restNanos();
+        long restNanos = leftovers.doubtful().restNanos();
+        return isRepaired || !isDone() ? restNanos : Math.min(restNanos, LOOK_NANOS);
     }
 
     /// Marks the damaged files among the dirty ones as outdated, so that the next plan replaces them.
     ///
     /// @return false while contents are being read for that: nothing may be planned yet
-    boolean markDamaged(DirtySet dirty, long nowNanos) {
+    boolean markDamaged(long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
         if (loss.isReading(dirty, background)) {
             return false;
@@ -88,6 +114,10 @@ final class Recovery implements TurnTaker {
         // With a limit, because a file may be unreadable, or written to all the time.
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
+            damaged.addAll(dirty.entries());
+            // Files without an entry have the root instead.
+            damaged.remove(EntryId.ROOT);
+            endsNanos = nowNanos + NANOS_MAX;
             afterPowerLoss = null;
             proof.doubt(0, -1);
         }

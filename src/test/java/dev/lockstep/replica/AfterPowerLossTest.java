@@ -3,11 +3,14 @@ package dev.lockstep.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.content.Verified;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Power losses, including edits that were on disk but not committed yet.
 final class AfterPowerLossTest {
@@ -82,6 +87,31 @@ final class AfterPowerLossTest {
         solo.startAfterPowerLoss(0);
         assertThat(readsInTurn).containsOnly(false);
         assertThat(solo.files().values()).contains("second", "nobody knows this");
+    }
+
+    /// A program that continues a file that is still short would make a conflict with itself.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void folderIsRepairedOnlyWhenItsFilesAreWholeAgainOrDoNotCome(boolean isComing) throws Exception {
+        String whole = "line\n".repeat(10_000);
+        Bytes bytes = Bytes.utf8(whole);
+        Path file = Files.writeString(solo.folder.resolve("log"), whole);
+        solo.start();
+        solo.contents().dropStaged(Digest.of(bytes));
+        solo.stop();
+        Files.writeString(file, "");
+
+        solo.launchAfterPowerLoss(0, TimeUnit.MILLISECONDS.toNanos(SoloFolder.nextMillisecond()));
+        solo.until(solo.replica()::isRecovered);
+        solo.pass(Duration.ofSeconds(isComing ? 1 : 55));
+        assertThat(file).isEmptyFile();
+        assertThat(solo.replica().isRepaired()).isFalse();
+
+        if (isComing) {
+            solo.contents().stage(Digest.of(bytes), bytes);
+        }
+        solo.until(solo.replica()::isRepaired);
+        assertThat(file).hasContent(isComing ? whole : "");
     }
 
     @Test
