@@ -74,7 +74,19 @@ record MemberChanges(
         }
         ScheduledFuture<?> feeding =
                 timer.scheduleAtFixedRate(() -> feed(change, changed), FEED_MILLIS, FEED_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = changed.thenRunAsync(() -> requireSender(RaftMembers.peerId(change.member())), timer);
         return changed.whenComplete((index, failure) -> feeding.cancel(false));
+    }
+
+    /// Ratis may also take a newcomer whose sender has failed for one that has caught up. Only the next leader sends to
+    /// it.
+    private void requireSender(RaftPeerId member) {
+        if (division.getInfo().isLeader()
+                && !member.equals(server.getId())
+                && RaftMembers.isIn(member, division.getRaftConf())
+                && silentMillis(member).isEmpty()) {
+            var _ = transfer(null);
+        }
     }
 
     /// Keeps a joining node supplied with entries. Ratis sends it entries only while new ones arrive, so on an

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// There is a heartbeat every five seconds: with these alone the test would take longer than it may.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -89,21 +91,30 @@ final class EntrySenderIT {
         }
     }
 
-    @Test
-    void newcomerJoinsAlthoughItsFirstSenderFails() throws IOException {
+    /// @param isAnswerDue whether entries are under way then; their confirmation makes the newcomer a member
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newcomerJoinsAlthoughItsFirstSenderFails(boolean isAnswerDue) throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.startUntilOneLeads();
-            cluster.proposeToAll("first");
+            // More than one message.
+            for (int number = 0; number < 3; number++) {
+                cluster.proposeToAll(number + "x".repeat(600_000));
+            }
             Member newcomer = RatisCluster.newcomer(4);
             cluster.start(newcomer);
             AtomicBoolean hasFailed = new AtomicBoolean();
+            AtomicBoolean mayFail = new AtomicBoolean(!isAnswerDue);
             CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
                 if (arguments[0] instanceof AppendEntriesRequestProto message
                         && message.getServerRequest()
                                 .getReplyId()
-                                .equals(RaftMembers.peerId(newcomer).toByteString())
-                        && !hasFailed.getAndSet(true)) {
-                    throw new IllegalStateException("the sender fails");
+                                .equals(RaftMembers.peerId(newcomer).toByteString())) {
+                    if (mayFail.get() && !hasFailed.getAndSet(true)) {
+                        throw new IllegalStateException("the sender fails");
+                    }
+                    mayFail.set(message.getEntriesCount() > 0
+                            && message.getEntries(0).getIndex() == 0);
                 }
                 return false;
             });
@@ -118,7 +129,7 @@ final class EntrySenderIT {
 
             assertThat(hasFailed).isTrue();
             cluster.await(
-                    "it has the log", () -> cluster.state(newcomer).commands().contains("first"));
+                    "it has the log", () -> cluster.state(newcomer).commands().size() == 3);
         }
     }
 
