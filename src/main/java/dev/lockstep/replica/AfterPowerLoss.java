@@ -62,6 +62,7 @@ final class AfterPowerLoss {
     private final Locations locations;
     private final ContentStore contents;
     private final PeerContents peers;
+    private final LostDirectories directories;
     private final Set<Inode> read = new HashSet<>();
     /// The results of reading in the background.
     private final Map<Item, Optional<HistoryRecord>> revisions = new HashMap<>();
@@ -78,6 +79,7 @@ final class AfterPowerLoss {
         this.locations = locations;
         this.contents = parts.contents();
         this.peers = parts.peers();
+        this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 
     /// Finds the revisions of damaged files in the background: comparing a large file with many takes minutes.
@@ -122,6 +124,8 @@ final class AfterPowerLoss {
             if (item == null && record != null) {
                 index.below(inode).forEach(below -> files.addLast(below.inode()));
                 forgetIfLost(record);
+            } else if (item != null && record == null && item.content().isDirectory()) {
+                directories.record(item, this::isDoubtful);
             } else if (item != null && isDoubtful(item)) {
                 settle(item, record);
             }

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Power losses, including edits that were on disk but not committed yet.
@@ -112,6 +114,35 @@ final class AfterPowerLossTest {
         }
         solo.until(solo.replica()::isRepaired);
         assertThat(file).hasContent(isComing ? whole : "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
+    void directoriesWithoutRecordsFollowTheirEntries(boolean isMoved, boolean isDeleted, String deepest)
+            throws Exception {
+        solo.start();
+        List<String> paths = List.of("a", "a/b", "a/b/c");
+        paths.forEach(solo::peerMakesDirectory);
+        solo.awaitSettled();
+        solo.stop();
+        for (String path : paths.reversed()) {
+            solo.index.remove(Objects.requireNonNull(solo.recorded(path)).inode());
+        }
+        if (isMoved) {
+            solo.peerMoves("a", "z");
+        }
+        for (String below : isDeleted ? List.of("/b/c", "/b", "") : List.<String>of()) {
+            solo.peerDeletes((isMoved ? "z" : "a") + below);
+        }
+        int proposals = solo.proposals();
+
+        solo.startAfterPowerLoss(0);
+
+        assertThat(solo.proposals()).isEqualTo(proposals);
+        assertThat(solo.folder.resolve(deepest)).isDirectory();
+        try (var all = Files.walk(solo.folder)) {
+            assertThat(all.filter(Files::isDirectory)).hasSize(isDeleted ? 1 : 4);
+        }
     }
 
     @Test
