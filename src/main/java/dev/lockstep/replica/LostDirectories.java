@@ -86,7 +86,7 @@ final class LostDirectories {
             }
             readIndex = lines.getLast().logIndex();
             lines.stream()
-                    // The nodes keep what is forgotten.
+                    // A directory that became ignored stays in the folder.
                     .filter(line -> line.what() != JournalLine.What.FORGOTTEN)
                     .flatMap(line -> line.before().stream())
                     .filter(entry -> entry.content().isDirectory())

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class Recovery implements TurnTaker {
     private final DirtySet dirty;
     /// The entries that differed when all damage was found, and have not been placed since.
     private final Set<EntryId> damaged = new HashSet<>();
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long endsNanos;
     private volatile boolean isRepaired = true;
     /// Null once the folder was scanned after a power loss.
@@ -76,6 +78,11 @@ final class Recovery implements TurnTaker {
         return afterPowerLoss == null;
     }
 
+    /// Runs a task once [#isDone], which must be false now.
+    void whenDone(Runnable task) {
+        var _ = done.thenRun(task);
+    }
+
     /// Whether the damaged files are whole again, too. A program that continued a short one would make a conflict
     /// with itself. Files are no longer waited for once none has been placed for a minute. Any thread.
     boolean isRepaired() {
@@ -120,6 +127,7 @@ final class Recovery implements TurnTaker {
             endsNanos = nowNanos + NANOS_MAX;
             afterPowerLoss = null;
             proof.doubt(0, -1);
+            done.complete(null);
         }
         return true;
     }

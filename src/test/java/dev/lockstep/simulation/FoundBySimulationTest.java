@@ -984,4 +984,43 @@ final class FoundBySimulationTest {
         acts(5836.921, 3, new UserStep.Rename(at("t"), at("b/b/b/a"), RenameMode.REPLACE), 0);
         assertHolds(new Setting(355074, 3, 4000000, true, Long.MAX_VALUE, 200000000, false, false, false, true, true));
     }
+
+    /// The loss empties a file whose name has passed to another entry meanwhile.
+    @Test
+    void emptiedFileUnderTheNameOfALostDirectoryIsNoConflict() {
+        acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
+        acts(700.000, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
+        acts(700.421, 3, new UserStep.Open(3, at("c"), UserStep.Opening.APPEND), 10);
+        acts(701.129, 2, new UserStep.Sync(2), 30);
+        acts(701.129, 2, new UserStep.Close(2), 30);
+        acts(702.869, 3, new UserStep.Write(3, 3, 2), 0);
+        acts(706.681, 3, new UserStep.Close(3), 0);
+        acts(1230.190, 2, new UserStep.MakeDirectories(at("a")), 0);
+        acts(1230.190, 2, new UserStep.Open(4, at("a/b"), UserStep.Opening.TRUNCATE), 2);
+        acts(1230.190, 2, new UserStep.RemoveTree(at("c")), 0);
+        acts(1230.190, 2, new UserStep.Open(5, at("c"), UserStep.Opening.TRUNCATE), 0);
+        acts(1230.487, 2, new UserStep.Write(5, 5, 1), 21);
+        acts(1230.744, 2, new UserStep.Close(4), 0);
+        happens(3312.578, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(302287, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
+    }
+
+    @Test
+    void syncWaitsForEditsThatTheRecoveryGivesNewNames() {
+        happens(417.730, new Happening.PowerLost(3, 18));
+        happens(467.730, new Happening.Started(3));
+        acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
+        acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 4);
+        acts(700.000, 3, new UserStep.Open(1, at("a/~a"), UserStep.Opening.TRUNCATE), 0);
+        acts(721.319, 3, new UserStep.MakeDirectories(at("a/a/a")), 29);
+        acts(861.522, 1, new UserStep.RemoveTree(at("a/a")), 33);
+        happens(873.000, new Happening.Syncs(3));
+        happens(923.290, new Happening.Killed(3, 13));
+        acts(1110.776, 3, new UserStep.Write(1, 1, 1), 4);
+        acts(1119.395, 3, new UserStep.Rename(at("a/~a"), at("a/a"), RenameMode.REPLACE), 0);
+        happens(3566.482, new Happening.PowerLost(3, 39));
+        happens(3616.482, new Happening.Started(3));
+        happens(3630.640, new Happening.Syncs(3));
+        assertHolds(new Setting(600517, 3, 1000000, true, 9, 200000000, true, true, false, true, false));
+    }
 }

@@ -66,26 +66,47 @@ final class KnownFailuresTest {
                 "node 2 proposes damage as an edit: recovered-.*");
     }
 
-    /// The loss empties a file whose name has passed to another entry meanwhile.
     @Test
-    void emptiedFileIsReplicatedAsAConflictCopy() {
-        acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
-        acts(700.000, 2, new UserStep.Open(2, at("b"), Opening.TRUNCATE), 0);
-        acts(700.421, 3, new UserStep.Open(3, at("c"), Opening.APPEND), 10);
-        acts(701.129, 2, new UserStep.Sync(2), 30);
-        acts(701.129, 2, new UserStep.Close(2), 30);
-        acts(702.869, 3, new UserStep.Write(3, 3, 2), 0);
-        acts(706.681, 3, new UserStep.Close(3), 0);
-        acts(1230.190, 2, new UserStep.MakeDirectories(at("a")), 0);
-        acts(1230.190, 2, new UserStep.Open(4, at("a/b"), Opening.TRUNCATE), 2);
-        acts(1230.190, 2, new UserStep.RemoveTree(at("c")), 0);
-        acts(1230.190, 2, new UserStep.Open(5, at("c"), Opening.TRUNCATE), 0);
-        acts(1230.487, 2, new UserStep.Write(5, 5, 1), 21);
-        acts(1230.744, 2, new UserStep.Close(4), 0);
-        happens(3312.578, new Happening.PowerLostEverywhere());
+    void emptiedFileIsReplicated() {
+        acts(700.000, 3, new UserStep.Open(1, at(".~lock.a#"), Opening.APPEND), 0);
+        acts(711.081, 3, new UserStep.Write(1, 1, 2), 0);
+        acts(711.081, 3, new UserStep.Close(1), 3);
+        acts(909.345, 4, new UserStep.MakeDirectories(at(".#b")), 12);
+        acts(910.190, 4, new UserStep.Rename(at(".#b"), at("t"), RenameMode.NO_REPLACE), 0);
+        acts(928.464, 2, new UserStep.Remove(at(".~lock.a#")), 12);
+        happens(1372.670, new Happening.PowerLost(4, 26));
+        acts(1605.881, 4, new UserStep.MakeDirectories(at(".#b")), 0);
+        acts(1605.881, 4, new UserStep.Rename(at("t"), at(".#b/.~lock.a#"), RenameMode.REPLACE), 0);
+        happens(2856.899, new Happening.Started(4));
         assertShows(
-                new Setting(302287, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true),
-                "node 1 proposes damage as an edit: c .*sizeBytes=0.*");
+                new Setting(600816, 4, 1, true, 18, 2000000, true, true, false, true, false),
+                "node 4 proposes damage as an edit: .*sizeBytes=0.*");
+    }
+
+    @Test
+    void lastCopyOfADeletedFileIsPruned() {
+        acts(6754.922, 3, new UserStep.Open(8, at("~a"), Opening.TRUNCATE), 12);
+        acts(6754.922, 3, new UserStep.Write(8, 10, 4500), 0);
+        acts(6755.537, 3, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 7);
+        happens(6784.486, new Happening.DiskFills(3, 63496));
+        acts(8744.715, 1, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 2);
+        acts(9081.311, 3, new UserStep.Export(at("a"), 9000009, 1), 0);
+        happens(9576.372, new Happening.LeaderChanges(1));
+        acts(9634.915, 3, new UserStep.Open(9000010, at("a"), Opening.APPEND), 0);
+        acts(9634.915, 3, new UserStep.Write(9000010, 9000011, 1), 24);
+        acts(9649.040, 1, new UserStep.Open(9000012, at("a"), Opening.APPEND), 0);
+        acts(9649.040, 1, new UserStep.Write(9000012, 9000013, 1), 11);
+        happens(9932.185, new Happening.Killed(1, 33));
+        happens(9982.185, new Happening.Started(1));
+        acts(10017.021, 1, new UserStep.WriteBack(9000007, 9000008), 0);
+        acts(10971.821, 1, new UserStep.Open(9, at("a"), Opening.TRUNCATE), 0);
+        acts(10971.821, 1, new UserStep.Write(9, 11, 4500), 7);
+        acts(12426.151, 1, new UserStep.Close(9), 0);
+        acts(13462.705, 2, new UserStep.RemoveTree(at("a")), 0);
+        acts(13732.755, 3, new UserStep.Open(16, at("a"), Opening.TRUNCATE), 0);
+        happens(13739.122, new Happening.DiskFills(1, 10868));
+        acts(15603.196, 3, new UserStep.Write(16, 22, 4500), 0);
+        assertShows(new Setting(601020, 3, 1000000, false, 3, 2000000, true, true, false, true, false), "lost: .*");
     }
 
     /// The file is renamed as an editor's backup while a program has it open, and so becomes a new entry.
