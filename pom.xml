@@ -105,6 +105,13 @@
       <version>${rocksdb.version}</version>
       <classifier>linux64</classifier>
     </dependency>
+    <!-- With the native code for amd64 and arm64 alone. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>1.5.7-28</version>
+      <classifier>cloud</classifier>
+    </dependency>
     <dependency>
       <groupId>org.eclipse.jetty.ee11</groupId>
       <artifactId>jetty-ee11-servlet</artifactId>

@@ -207,6 +207,13 @@ function stream() {
 
 // ---- large files on their way ----------------------------------------------------------------------------------------
 
+const pace = ({ bytesPerSecond, secondsLeft }) =>
+    bytesPerSecond
+        ? html`<p class="soft">${size(bytesPerSecond)} a second, ${timeLeft(secondsLeft)} left</p>`
+        : nothing;
+
+const timeLeft = seconds => (seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`);
+
 const share = ({ node, bytes }, total) =>
     html`<label
         ><span>${node}</span><progress max=${total} value=${bytes}></progress
@@ -221,7 +228,7 @@ const transfer = ({ path, bytes, from, to }) =>
                 >${size(bytes)}</span
             >
         </p>
-        ${to.map(one => share(one, bytes))}
+        ${to.map(one => [share(one, bytes), pace(one)])}
         <p class="soft">from ${from}</p>
     </li>`;
 

@@ -118,7 +118,19 @@ final class OrderResources {
     }
 
     void transferLeadership(ApiCall call) throws IOException, InterruptedException {
-        call.perform(() -> node.members().transferLeadership(member(call)));
+        call.perform(() -> node.lines().survey().chooseLeader(member(call), false));
+    }
+
+    void pinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines().survey().chooseLeader(member(call), true));
+    }
+
+    void unpinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines().survey().unpinLeader());
+    }
+
+    void tryLines(ApiCall call) throws IOException, InterruptedException {
+        call.json(Map.of("lines", node.lines().survey().tryLines()));
     }
 
     private static NodeId member(ApiCall call) {

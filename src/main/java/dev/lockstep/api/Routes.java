@@ -51,11 +51,12 @@ final class Routes {
             undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
-            hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from}
+            hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
             builds{node version commit} noLeases""";
     private static final String CLUSTER = """
-            node version commit now folder entries bytes conflicts tooFewHolders committed transfers{bytes from to{node bytes}}
+            node version commit now folder entries bytes conflicts tooFewHolders committed
+            transfers{bytes from to{node bytes bytesPerSecond secondsLeft}}
             verdict{kind tone node since title when text steps{text command page} warning done total also}
             nodes{node address role votes witness reader halted tone why note answers heard version commit started
             applied placed behind pending toPlace placedEntries entries diskBytes freeBytes historyBytes watching
@@ -133,6 +134,9 @@ final class Routes {
         add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, orders::replace);
         add("POST", "/v1/members/address", ADMIN, NOTHING, REFUSED, orders::address);
         add("POST", "/v1/leader/transfer", ADMIN, NOTHING, REFUSED, orders::transferLeadership);
+        add("POST", "/v1/leader/pin", ADMIN, NOTHING, REFUSED, orders::pinLeader);
+        add("POST", "/v1/leader/unpin", ADMIN, NOTHING, REFUSED, orders::unpinLeader);
+        add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, orders::tryLines);
         add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, orders::hooks);
         add("GET", "/v1/access", READ, NOTHING, REFUSED, access::list);
         add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, access::add);

@@ -52,6 +52,24 @@ final class Amount {
         });
     }
 
+    /// A rate in bytes a second. Bits are counted in powers of 1000, as the rates of lines are.
+    static long rate(String text) {
+        String amount = text.strip().replaceFirst("(?i)\\s*/\\s*s(ec)?$", "");
+        if (amount.matches(".*[\\d\\s][kKMG]b")) {
+            throw new IllegalArgumentException("b may be bits or bytes: " + text + "; write it like 8Mbit or 1MB");
+        }
+        return parse(amount, "a rate", "8Mbit, 500kbit or 1MB", unit -> switch (unit) {
+            case "" -> amount.equals("0") ? 1 : 0;
+            case "kbit", "kbps" -> 125;
+            case "mbit", "mbps" -> 125_000;
+            case "gbit", "gbps" -> 125_000_000;
+            case "kb", "kib" -> 1L << 10;
+            case "mb", "mib" -> 1L << 20;
+            case "gb", "gib" -> 1L << 30;
+            default -> 0;
+        });
+    }
+
     static long count(String text) {
         return parse(text, "a number", "100000", unit -> unit.isEmpty() ? 1 : 0);
     }

@@ -32,6 +32,9 @@ record ConfigFile(Path path, Map<String, String> values) {
     static final String FOLDER = "folder";
     static final String STATE = "state";
     static final String LISTEN = "listen";
+    static final String ADVERTISE = "advertise";
+    static final String SEND_RATE = "send-rate";
+    static final String RECEIVE_RATE = "receive-rate";
     static final String HTTP = "http";
     static final String LOG_FORMAT = "log-format";
     static final String CHECK_EVERY = "check-every";
@@ -42,7 +45,10 @@ record ConfigFile(Path path, Map<String, String> values) {
             FOLDER,
             STATE,
             LISTEN,
+            ADVERTISE,
             HTTP,
+            SEND_RATE,
+            RECEIVE_RATE,
             "history-age",
             "history-bytes",
             "history-count",

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +19,8 @@ import tools.jackson.databind.JsonNode;
         description = "Check this server's node, its folder and the machine, and print every problem with its remedy."
                 + " With --folder: check only that directory, also before it is replicated.")
 final class DoctorCommand implements Callable<Integer> {
+    private static final Duration LINES_TIMEOUT = Duration.ofMinutes(3);
+
     @Mixin
     private ApiOptions api = new ApiOptions();
 
@@ -78,6 +81,10 @@ final class DoctorCommand implements Callable<Integer> {
                             "lockstep status says what to do");
                 }
             }
+            LineCheck.run(
+                    ApiClient.parse(client.post("/v1/lines", "{}", LINES_TIMEOUT))
+                            .path("lines"),
+                    findings);
             for (JsonNode problem : ApiClient.parse(client.get("/v1/ignored")).path("problems")) {
                 findings.warning(".lockstepignore: " + problem.asString(), "see docs/ignore.md");
             }

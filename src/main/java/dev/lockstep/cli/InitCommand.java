@@ -30,7 +30,7 @@ final class InitCommand implements Callable<Integer> {
             NodeConfig config = options.fresh(OwnAddress::usual);
             OwnAddress.requireOutside(config.address());
             boolean isNew = !Files.exists(config.folder());
-            Joining founding = new Joining(config.home(), config.address());
+            Joining founding = new Joining(config.home(), config.address(), config.bound());
             try (founding) {
                 options.requireStartable(config);
                 options.keep(config, founding::found);

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,16 +88,17 @@ final class JoinCommand implements Callable<Integer> {
             if (isWitness) {
                 options.withoutFolder();
             }
-            NodeConfig config = options.fresh(() -> OwnAddress.towards(asked));
-            Optional<StoreId> joined = join(config, asked, invitation);
+            Optional<Admitted> joined = join(configuration(asked), asked, invitation);
             if (joined.isEmpty()) {
                 NodeRun.tell("nothing was changed; the token can still be used");
                 return ExitCode.FAILED;
             }
             isMember = true;
+            NodeConfig config = joined.get().config();
             NodeRun.tell(config.node() + " is admitted; settings are in " + options.file());
             if (!isOnlySetUp) {
-                NodeRun.asInstalled(options, config, node -> tellProgress(node, joined.get()));
+                NodeRun.asInstalled(
+                        options, config, node -> tellProgress(node, joined.get().store()));
             }
             return ExitCode.OK;
         } catch (InterruptedException stopped) {
@@ -132,10 +134,20 @@ final class JoinCommand implements Callable<Integer> {
                 isOurs ? Precedence.OURS : isTheirs ? Precedence.THEIRS : Precedence.LOG);
     }
 
-    /// @return the id of the new member; empty if the user did not agree
-    private Optional<StoreId> join(NodeConfig config, Address asked, Invitation invitation)
+    /// An address of another machine is taken for that of a router which forwards the port. The member checks that.
+    private NodeConfig configuration(Address asked) throws InvalidConfiguration {
+        NodeConfig config = options.fresh(() -> OwnAddress.towards(asked));
+        return config.address().equals(config.listen()) && OwnAddress.isForeign(config.listen())
+                ? config.listeningOn(OwnAddress.everywhere(config.listen().port()))
+                : config;
+    }
+
+    private record Admitted(StoreId store, NodeConfig config) {}
+
+    /// @return empty if the user did not agree
+    private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
-        try (Joining joining = new Joining(config.home(), config.address())) {
+        try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
             options.requireStartable(config);
             // Ctrl-C during the question counts as no.
             Thread undo = new Thread(joining::undo);
@@ -143,12 +155,22 @@ final class JoinCommand implements Callable<Integer> {
             try (Joining.Invited invited = joining.ask(asked, invitation)) {
                 boolean isRight = isRight(invited.plan(JoinCommand::tellCompared), config);
                 Runtime.getRuntime().removeShutdownHook(undo);
-                if (isRight) {
-                    options.keep(config, () -> invited.join(terms()));
-                }
-                return isRight ? Optional.of(joining.store()) : Optional.empty();
+                return isRight ? Optional.of(new Admitted(joining.store(), enter(invited, config))) : Optional.empty();
             }
         }
+    }
+
+    /// @return the configuration with the address at which this node was reached
+    private NodeConfig enter(Joining.Invited invited, NodeConfig config)
+            throws StartRefused, IOException, InterruptedException {
+        AtomicReference<Address> reached = new AtomicReference<>(config.address());
+        options.keep(config, () -> reached.set(invited.join(terms(), !options.isAddressNamed())));
+        NodeConfig found = config.advertising(Objects.requireNonNull(reached.get()));
+        if (!found.address().equals(config.address())) {
+            options.toKeep(found).write();
+            NodeRun.tell("the others reach this server at " + found.address() + ", which is kept as advertise");
+        }
+        return found;
     }
 
     private Address address() throws InvalidConfiguration {

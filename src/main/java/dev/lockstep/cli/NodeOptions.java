@@ -51,6 +51,12 @@ final class NodeOptions {
     @Option(names = "--listen", description = "Address at which the other servers reach this one: HOST:PORT.")
     private @Nullable String listen;
 
+    @Option(
+            names = "--advertise",
+            description =
+                    "Address at which they reach it if that is not its own, as behind a forwarded port: HOST:PORT.")
+    private @Nullable String advertise;
+
     @Option(names = "--http", description = "Address of the API on this machine (default: 127.0.0.1:9001).")
     private @Nullable String http;
 
@@ -74,6 +80,9 @@ final class NodeOptions {
 
     @Mixin
     private HttpsOptions https = new HttpsOptions();
+
+    @Mixin
+    private RateOptions rates = new RateOptions();
 
     private final Settings settings = new Settings();
     private boolean isFileAlone;
@@ -118,8 +127,23 @@ final class NodeOptions {
             throw new InvalidConfiguration("no address is named at which the other servers reach this one: write listen"
                     + " = \"" + OwnAddress.EXAMPLE + "\" into " + file() + ", or --listen " + OwnAddress.EXAMPLE);
         }
-        return withTimes(
-                new NodeConfig(home, settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE), http(), retention()));
+        Address own = settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE);
+        return withLine(withTimes(new NodeConfig(home, own, http(), retention())), rates.given());
+    }
+
+    /// @param fixed the rates that stay whatever the file says later
+    private NodeConfig withLine(NodeConfig node, Map<String, @Nullable String> fixed) throws InvalidConfiguration {
+        RateOptions.Reading reading = () -> {
+            Settings now = new Settings();
+            now.add(ConfigFile.read(file()));
+            if (!isFileAlone) {
+                now.addEnvironment();
+            }
+            now.addOptions(fixed);
+            return now;
+        };
+        return node.advertising(settings.address(ConfigFile.ADVERTISE, node.listen()))
+                .limitedBy(new RateOptions.Followed(RateOptions.limits(settings), file(), reading));
     }
 
     /// Adds the environment and the configuration file, which may be missing if the other settings are sufficient.
@@ -141,12 +165,14 @@ final class NodeOptions {
         given.put(ConfigFile.FOLDER, folder);
         given.put(ConfigFile.STATE, state);
         given.put(ConfigFile.LISTEN, listen);
+        given.put(ConfigFile.ADVERTISE, advertise);
         given.put(ConfigFile.HTTP, http);
         given.put(ConfigFile.LOG_FORMAT, logFormat);
         given.put(ConfigFile.CHECK_EVERY, checkEvery);
         given.put(ConfigFile.UNDONE_AGE, undoneAge);
         given.putAll(history.given());
         given.putAll(https.given());
+        given.putAll(rates.given());
         settings.addOptions(given);
         LogFormat.choose(settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse));
     }
@@ -200,17 +226,30 @@ final class NodeOptions {
         }
         requireOwnFile(home);
         boolean isFurther = Folders.isFurther(file(), first);
-        Address listen =
-                settings.has(ConfigFile.LISTEN) ? settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE) : own.find();
-        if (isFurther && !settings.has(ConfigFile.LISTEN)) {
+        Address listen = namedAddress(own);
+        if (isFurther && !isAddressNamed()) {
             listen = Folders.free(listen, ConfigFile.LISTEN, file(), first);
         }
         Address api = isFurther && !settings.has(ConfigFile.HTTP)
                 ? Folders.free(USUAL_HTTP, ConfigFile.HTTP, file(), first)
                 : http();
-        NodeConfig config = withTimes(new NodeConfig(home, listen, api, retention()));
+        NodeConfig config = withLine(withTimes(new NodeConfig(home, listen, api, retention())), Map.of());
         config.check(Machine.real());
         return config;
+    }
+
+    private Address namedAddress(Finder otherwise) throws InvalidConfiguration {
+        if (settings.has(ConfigFile.LISTEN)) {
+            return settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE);
+        }
+        return settings.has(ConfigFile.ADVERTISE)
+                ? OwnAddress.everywhere(settings.address(ConfigFile.ADVERTISE, OwnAddress.EXAMPLE)
+                        .port())
+                : otherwise.find();
+    }
+
+    boolean isAddressNamed() {
+        return settings.has(ConfigFile.LISTEN) || settings.has(ConfigFile.ADVERTISE);
     }
 
     /// @throws StartRefused if the node could not start: a port is in use, or the service may not write to a directory
@@ -218,7 +257,7 @@ final class NodeOptions {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
         }
-        PortCheck.requireFree("Raft", config.address());
+        PortCheck.requireFree("Raft", config.bound());
         PortCheck.requireFree("HTTP", config.http());
         HttpsConfig others = https();
         if (others != null) {
@@ -271,10 +310,14 @@ final class NodeOptions {
         values.put(ConfigFile.ID, used.node().value());
         values.put(ConfigFile.FOLDER, used.folder().toString());
         values.put(ConfigFile.STATE, used.state().toString());
-        values.put(ConfigFile.LISTEN, used.address().toString());
+        values.put(ConfigFile.LISTEN, used.listen().toString());
+        if (!used.address().equals(used.listen())) {
+            values.put(ConfigFile.ADVERTISE, used.address().toString());
+        }
         values.put(ConfigFile.HTTP, used.http().toString());
         values.putAll(settings.texts(HistoryOptions.KEYS));
         values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE)));
+        values.putAll(settings.texts(RateOptions.KEYS));
         values.putAll(HttpsOptions.toKeep(settings));
         String format = settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse);
         if (!format.equals(LogFormat.TEXT)) {

@@ -43,6 +43,7 @@ final class StatusText {
                         rows.add(head.stream().map(column -> cell(node, column)).toList()));
         appendTable(text, rows);
         appendBuilds(text, cluster.path("nodes"));
+        cluster.path("transfers").forEach(transfer -> appendTransfer(text, transfer));
         statuses.forEach((node, status) -> appendTroubles(text, node, status));
         return text.toString();
     }
@@ -117,6 +118,25 @@ final class StatusText {
             line.append(word).append(' ');
         }
         text.append(line.toString().stripTrailing()).append('\n');
+    }
+
+    private static void appendTransfer(StringBuilder text, JsonNode transfer) {
+        long bytes = transfer.path("bytes").asLong();
+        String file = transfer.path("path").isString() ? text(transfer, "path") : "a file";
+        for (JsonNode share : transfer.path("to")) {
+            String progress = "%s from %s, %d %% of %s"
+                    .formatted(
+                            file,
+                            text(transfer, "from"),
+                            100 * share.path("bytes").asLong() / Math.max(1, bytes),
+                            Table.size(bytes));
+            if (share.path("secondsLeft").isNumber()) {
+                long seconds = share.path("secondsLeft").asLong();
+                progress += " at " + Table.rate(share.path("bytesPerSecond").asLong()) + ", "
+                        + (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " left";
+            }
+            line(text, text(share, "node"), "receives", progress);
+        }
     }
 
     /// Only while the members run different builds.

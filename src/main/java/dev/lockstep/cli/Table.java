@@ -60,4 +60,11 @@ final class Table {
         }
         return line.toString().stripTrailing();
     }
+
+    /// In bits, as the rates of lines are given.
+    static String rate(long bytesPerSecond) {
+        double megabits = bytesPerSecond / 125_000.0;
+        return String.format(Locale.ROOT, megabits < 1 ? "%.2f" : megabits < 10 ? "%.1f" : "%.0f", megabits)
+                + " Mbit/s";
+    }
 }

@@ -92,7 +92,7 @@ final class TrainCommand implements Callable<Integer> {
     /// Real servers have keys and a configuration file.
     private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
         NodeConfig first = configured(home, "first");
-        try (Joining joining = new Joining(first.home(), first.address())) {
+        try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {
             joining.found();
         }
         Node founder = start(first);
@@ -100,10 +100,10 @@ final class TrainCommand implements Callable<Integer> {
         Invitation invitation =
                 Invitation.parse(List.of(founder.members().invite().split(" ")).getLast());
         NodeConfig second = configured(home, "second");
-        try (Joining joining = new Joining(second.home(), second.address());
+        try (Joining joining = new Joining(second.home(), second.address(), second.bound());
                 Joining.Invited invited = joining.ask(first.address(), invitation)) {
             var _ = invited.plan(_ -> {});
-            invited.join(JoinTerms.USUAL);
+            Address _ = invited.join(JoinTerms.USUAL, false);
         }
         nodes.add(start(second));
         byte[] content = content(0, 5000);

@@ -27,9 +27,13 @@ import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Answers nodes that want to become members, or that ask whether they still are. Callers are not trusted: each has
 /// proved at most that it owns a key. Thread-safe.
@@ -168,7 +172,11 @@ public final class JoinAnswers implements PeerCalls.Service {
             requireRoomForReader();
         }
         requireReading(newcomer, request.getReadsFormat());
-        requireReachable(newcomer);
+        Address reached = reach(
+                newcomer,
+                request.getIsAddressGuessed()
+                        ? caller.host()
+                        : newcomer.address().host());
         members.decide(new Command.Admit(secret, node, store));
         if (!members.isAdmitted(newcomer)) {
             throw new Refused("the token was used by another node: make a new one on a member by `lockstep invite`");
@@ -177,6 +185,7 @@ public final class JoinAnswers implements PeerCalls.Service {
                 .setCluster(cluster.toString())
                 .addAllMembers(MemberCodec.encode(members.list()))
                 .setLostStores(members.lostStores(node).size())
+                .setAddress(reached.toString())
                 .build();
     }
 
@@ -211,16 +220,31 @@ public final class JoinAnswers implements PeerCalls.Service {
         return caller.store().filter(lost::contains).isPresent();
     }
 
-    private void requireReachable(Member newcomer) throws IOException, InterruptedException {
-        try {
-            PeerCalls.await(calls.call(Target.of(newcomer), HERE, Bytes.EMPTY, HERE_TIMEOUT), HERE_TIMEOUT);
-        } catch (IOException unreachable) {
-            throw new IOException(
-                    "the member that was asked cannot reach the new node at " + newcomer.address() + " ("
-                            + unreachable.getMessage()
-                            + "): open that port in the new node's firewall, or name the right address with --listen",
-                    unreachable);
+    /// Calls the new node at its address, and else at the same port of another host.
+    ///
+    /// @return the address at which it has answered
+    private Address reach(Member newcomer, String otherHost) throws IOException, InterruptedException {
+        Address named = newcomer.address();
+        List<Address> addresses = Stream.of(named, new Address(otherHost, named.port()))
+                .distinct()
+                .toList();
+        List<CompletableFuture<Bytes>> answers = addresses.stream()
+                .map(one -> calls.call(new Target(Optional.of(newcomer.store()), one), HERE, Bytes.EMPTY, HERE_TIMEOUT))
+                .toList();
+        List<String> reasons = new ArrayList<>();
+        for (int i = 0; i < addresses.size(); i++) {
+            try {
+                PeerCalls.await(answers.get(i), HERE_TIMEOUT);
+                return addresses.get(i);
+            } catch (IOException unreachable) {
+                reasons.add(String.valueOf(unreachable.getMessage()));
+            }
         }
+        throw new IOException("the member that was asked cannot reach the new node at " + named + " ("
+                + String.join("; ", reasons)
+                + "): open that port in the new node's firewall, or name the right address with"
+                + " --listen, or behind a router forward the port and name it with --advertise; a machine that can only"
+                + " call out needs a tunnel, see docs/offices.md");
     }
 
     private Bytes change(Caller caller, Bytes request, Standing standing) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.PeerPort;
 import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.NativeFolderRoot;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -42,19 +43,22 @@ public final class Joining implements AutoCloseable {
     private static final Bytes RULES = RelativePath.ROOT.child(IgnoreRules.FILE).toBytes();
 
     private final NodeHome home;
-    private final Address listen;
+    private final Address address;
+    private final Address bound;
     private final NewDirectories made;
     private final StateDirectory directory;
     private final LocalStore own;
     private final NodeKey key;
     private boolean isClosed;
 
-    /// @param listen address at which the other members will reach this node
+    /// @param address at which the other members will reach this node
+    /// @param bound   of its socket
     /// @throws StartRefused if the state directory or the folder already belongs to a cluster
-    public Joining(NodeHome home, Address listen) throws IOException, StartRefused {
+    public Joining(NodeHome home, Address address, Address bound) throws IOException, StartRefused {
         DurableFiles files = new DurableFiles();
         this.home = home;
-        this.listen = listen;
+        this.address = address;
+        this.bound = bound;
         this.made = new NewDirectories(home);
         try {
             this.directory = StateDirectory.open(home, Machine.real(), files);
@@ -93,7 +97,7 @@ public final class Joining implements AutoCloseable {
     }
 
     private Member self() {
-        return new Member(home.node(), key.store(), listen);
+        return new Member(home.node(), key.store(), address);
     }
 
     /// Founds a cluster with this node as its only member.
@@ -115,13 +119,13 @@ public final class Joining implements AutoCloseable {
 
     /// The connection to the member that invited this node.
     public final class Invited implements AutoCloseable {
-        private final PeerPort port = new PeerPort(self(), key, new AddressBook());
+        private final PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new Lines(System::nanoTime));
         private final Target member;
         private final Bytes secret;
         private boolean knowsDuties;
 
-        private Invited(Address address, Invitation invitation) throws IOException {
-            this.member = new Target(Optional.of(invitation.member()), address);
+        private Invited(Address inviter, Invitation invitation) throws IOException {
+            this.member = new Target(Optional.of(invitation.member()), inviter);
             this.secret = invitation.secret();
             port.serve(JoinAnswers.HERE, (caller, method, request) -> Bytes.EMPTY);
             port.listen();
@@ -216,7 +220,10 @@ public final class Joining implements AutoCloseable {
         }
 
         /// Becomes a member, which uses up the invitation. To be called after [#plan].
-        public void join(JoinTerms terms) throws IOException, InterruptedException {
+        ///
+        /// @param isGuessed whether nobody has named the address of this node
+        /// @return the address at which the member has reached this node
+        public Address join(JoinTerms terms, boolean isGuessed) throws IOException, InterruptedException {
             if (terms.duty() != JoinTerms.Duty.SERVER && !knowsDuties) {
                 throw new IOException("the version of Lockstep at " + member.address()
                         + " knows neither witnesses nor readers: upgrade that server first");
@@ -225,7 +232,8 @@ public final class Joining implements AutoCloseable {
             Wire.AdmitRequest request = Wire.AdmitRequest.newBuilder()
                     .setSecret(Messages.share(secret))
                     .setNode(home.node().value())
-                    .setAddress(listen.toString())
+                    .setAddress(address.toString())
+                    .setIsAddressGuessed(isGuessed)
                     .setReadsFormat(CommandCodec.FORMAT)
                     .setIsWitness(terms.isWitness())
                     .setIsReader(terms.duty().isReader())
@@ -233,8 +241,11 @@ public final class Joining implements AutoCloseable {
             Wire.AdmitAnswer answer =
                     Messages.decode(Wire.AdmitAnswer.parser(), ask(JoinAnswers.ADMIT, Messages.encode(request)));
             UUID cluster = UUID.fromString(answer.getCluster());
-            own.become(
-                    new Identity(cluster, self(), MemberCodec.decode(answer.getMembersList()), answer.getLostStores()));
+            Address reached = answer.getAddress().isEmpty() ? address : Address.parse(answer.getAddress());
+            Member admitted = new Member(home.node(), key.store(), reached);
+            own.become(new Identity(
+                    cluster, admitted, MemberCodec.decode(answer.getMembersList()), answer.getLostStores()));
+            return reached;
         }
 
         @Override
@@ -247,7 +258,7 @@ public final class Joining implements AutoCloseable {
     ///
     /// @throws InvalidConfiguration if that member could not call back
     public Invited ask(Address member, Invitation invitation) throws IOException, InvalidConfiguration {
-        OwnAddress.requireReachable(listen, member);
+        OwnAddress.requireReachable(address, member);
         return new Invited(member, invitation);
     }
 

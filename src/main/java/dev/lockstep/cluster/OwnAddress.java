@@ -89,6 +89,35 @@ public final class OwnAddress {
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);
     }
 
+    /// All addresses of this machine.
+    public static Address everywhere(int port) {
+        return new Address("0.0.0.0", port);
+    }
+
+    /// The address for the socket of a node. A name may lead to a router that forwards the port, or to another
+    /// address tomorrow. So for a name the node listens on all addresses, unless the name means this machine alone.
+    public static Address toBind(Address listen) {
+        try {
+            InetAddress _ = InetAddress.ofLiteral(listen.host());
+            return listen;
+        } catch (IllegalArgumentException name) {
+            InetAddress found = new InetSocketAddress(listen.host(), listen.port()).getAddress();
+            return found == null || found.isLoopbackAddress() ? listen : everywhere(listen.port());
+        }
+    }
+
+    /// Whether this is an IP address of another machine.
+    public static boolean isForeign(Address address) {
+        try {
+            InetAddress literal = InetAddress.ofLiteral(address.host());
+            return !literal.isAnyLocalAddress()
+                    && !literal.isLoopbackAddress()
+                    && NetworkInterface.getByInetAddress(literal) == null;
+        } catch (IllegalArgumentException | SocketException unknown) {
+            return false;
+        }
+    }
+
     /// Refuses a host name that resolves to loopback only, such as the machine's own name in Debian's
     /// `/etc/hosts`. `localhost` and loopback addresses are accepted as intended.
     public static void requireOutside(Address listen) throws InvalidConfiguration {

@@ -52,8 +52,21 @@ public final class PeerQuestions {
         }
     }
 
+    /// See [PeerCalls#carry].
+    public CompletableFuture<Bytes> carry(NodeId peer, String method, Bytes request, Duration silenceMax) {
+        try {
+            return calls.carry(member(peer), method, request, silenceMax);
+        } catch (IOException noMember) {
+            return CompletableFuture.failedFuture(noMember);
+        }
+    }
+
     /// @throws IOException if one of the two is not a member
     public Target target(NodeId peer) throws IOException {
+        return Target.of(member(peer));
+    }
+
+    private Member member(NodeId peer) throws IOException {
         List<Member> members = all.get();
         // The others refuse calls of a node that is not in their member list yet.
         if (members.stream().noneMatch(member -> member.store().equals(self.store()))) {
@@ -62,7 +75,6 @@ public final class PeerQuestions {
         return members.stream()
                 .filter(member -> member.node().equals(peer))
                 .findFirst()
-                .map(Target::of)
                 .orElseThrow(() -> new IOException(peer + " is no member"));
     }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.consensus;
 
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Member;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,6 +15,11 @@ public interface Consensus extends AutoCloseable {
     /// @return completes with the log index once the leader has committed and applied the command. A failure
     ///     leaves open whether the command is in the log: the caller proposes it again
     CompletableFuture<Long> propose(Bytes command);
+
+    /// How many bytes of contents a command should have now, so that a few commands fill the line and no more.
+    default int fittingBytes() {
+        return Limits.PROPOSAL_CONTENT_BYTES_MAX;
+    }
 
     /// @return an index at or above everything committed before the call; fails without a quorum
     CompletableFuture<Long> readIndex();

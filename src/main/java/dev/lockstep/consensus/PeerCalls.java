@@ -20,6 +20,9 @@ import java.util.concurrent.TimeoutException;
 public interface PeerCalls extends AutoCloseable {
     /// The end of the reason with which a caller is refused whose key belongs to no member.
     String NO_MEMBER = "is that of no member";
+    /// The call that members exchange at intervals, see `LineSurvey`.
+    String GREETING = "line.greeting";
+
     /// Largest request or answer, in bytes.
     int MESSAGE_BYTES_MAX = Limits.CALL_BYTES_MAX;
 
@@ -42,6 +45,12 @@ public interface PeerCalls extends AutoCloseable {
     /// @return completes with the answer; fails with an [IOException] if the peer cannot be reached, reports an
     ///     error or does not answer in time
     CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout);
+
+    /// Like [#call], for calls that carry files and so may take any time on a thin line. Only silence ends such a call:
+    /// no byte of any answer of the peer for `silenceMax`. Calls to a far peer are compressed.
+    default CompletableFuture<Bytes> carry(Member peer, String method, Bytes request, Duration silenceMax) {
+        return call(Target.of(peer), method, request, silenceMax);
+    }
 
     /// Blocks until the answer is there.
     ///
@@ -73,6 +82,13 @@ public interface PeerCalls extends AutoCloseable {
     final class Ended extends IOException {
         public Ended(String reason, Throwable cause) {
             super(reason, cause);
+        }
+    }
+
+    /// The peer has not answered in time.
+    final class Silent extends IOException {
+        public Silent(String reason) {
+            super(reason);
         }
     }
 

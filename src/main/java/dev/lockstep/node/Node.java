@@ -10,6 +10,7 @@ import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.JoinAnswers;
 import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.KnownMembers;
+import dev.lockstep.cluster.LineSurvey;
 import dev.lockstep.cluster.LocalStore;
 import dev.lockstep.cluster.MarkerKeeper;
 import dev.lockstep.cluster.MemberAddresses;
@@ -32,6 +33,7 @@ import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.Redundancy;
 import dev.lockstep.history.StagedSweep;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -75,7 +77,7 @@ public final class Node implements AutoCloseable {
     private final OpenParts open;
     private final Consumer<Throwable> failed;
     private final PeerPort port;
-    private final Catalog catalog;
+    private final NodeLines lines;
     private final CatalogDriver driver;
     private final Consensus consensus;
     private final FolderReplica replica;
@@ -113,7 +115,7 @@ public final class Node implements AutoCloseable {
             opened.add(directory);
             PortHolder ports = new PortHolder(machine);
             ports.requireFree("HTTP", config.http());
-            ports.requireFree("Raft", config.address());
+            ports.requireFree("Raft", config.bound());
             LocalStore own = LocalStore.open(config.home(), files);
             LastRun lastRun = LastRun.follow(config.home(), machine, files, InstantSource.system());
             return new Node(config, directory, files, own, lastRun, tell, failed, opened);
@@ -147,12 +149,13 @@ public final class Node implements AutoCloseable {
         MemberAddresses addresses = MemberAddresses.open(files, config.state());
         Member self = new Member(config.node(), own.id(), config.address());
         addresses.requireReachable(self);
-        this.port = open.add(new PeerPort(self, own.key().orElse(null), addresses.book()));
+        Lines measured = NodeLines.real();
+        this.port = open.add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), measured));
         FoundingAnswers answers = new FoundingAnswers(config.peers(), own);
         Identity identity = config.hasKeys() ? own.member() : found(own, answers, tell);
 
         Storage storage = Storage.open(config, directory, identity, lastRun, tell, failed, open);
-        this.catalog = storage.catalog();
+        Catalog catalog = storage.catalog();
         NativeFolderRoot folder = storage.folder();
         FolderIndex index = storage.index();
         ContentStore contents = storage.contents();
@@ -189,11 +192,14 @@ public final class Node implements AutoCloseable {
         });
         Transfer transfer = open.add(new Transfer(
                 config.node(),
-                withWitness::voters,
-                members::witness,
-                questions::call,
-                peer -> port.streams().open(questions.target(peer)),
-                contents));
+                new Transfer.Reach(withWitness::voters, members::witness, questions::carry, measured),
+                Optional.of(peer -> port.streams().open(questions.target(peer))),
+                contents,
+                Transfer.Threads.virtual()));
+        LineSurvey lineSurvey = new LineSurvey(config.node(), members, consensus, questions, measured, config.state());
+        this.lines = new NodeLines(measured, lineSurvey, members, transfer, config.rates());
+        port.serve(LineSurvey.PREFIX, (_, method, request) -> lineSurvey.serve(method, request));
+        paced("lines", lines::round);
         transfer.shareWith(() -> members.readers().stream().map(Member::node).toList());
         port.streams().serve(transfer::serve);
         ExecutorService workers = Executors.newThreadPerTaskExecutor(
@@ -214,6 +220,7 @@ public final class Node implements AutoCloseable {
                 contents,
                 transfer,
                 new ReaderGate(terms, config.node(), consensus)::propose,
+                consensus::fittingBytes,
                 members.formats()::encode,
                 (work, onDefect) -> new LoopThread("folder-loop", work, onDefect),
                 workers,
@@ -254,8 +261,9 @@ public final class Node implements AutoCloseable {
         HolderSurvey survey = new HolderSurvey(config.node(), questions::call, search, historyKeeper);
         port.serve(
                 Transfer.PREFIX,
-                (_, method, request) ->
-                        method.equals(HolderSurvey.WITHOUT) ? survey.serve(request) : transfer.serve(method, request));
+                (caller, method, request) -> method.equals(HolderSurvey.WITHOUT)
+                        ? survey.serve(request)
+                        : lines.serveContent(caller, method, request));
         OwnChecks ownChecks = new OwnChecks(
                 config.checkEvery(),
                 config.state(),
@@ -407,6 +415,10 @@ public final class Node implements AutoCloseable {
 
     // --- calls between members ---
 
+    public NodeLines lines() {
+        return lines;
+    }
+
     public PeerQuestions questions() {
         return questions;
     }
@@ -420,7 +432,7 @@ public final class Node implements AutoCloseable {
 
     /// Reads the current catalog; see [Catalog#walk].
     public <T extends @Nullable Object> T read(Function<Catalog.View, T> reader) {
-        return catalog.walk(reader);
+        return sources.catalog().walk(reader);
     }
 
     /// @param listener receives each commit on the applying thread; must not block

@@ -1,6 +1,7 @@
 package dev.lockstep.node;
 
 import dev.lockstep.cluster.FolderMarker;
+import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.cluster.Peers;
 import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.model.Address;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The settings of a node.
@@ -26,23 +28,27 @@ import java.util.regex.Pattern;
 /// @param node   its name
 /// @param folder the replicated directory
 /// @param state  its private directory
-/// @param address at which it accepts calls of the other members
+/// @param address at which the other members call it
+/// @param listen  at which it accepts these calls; differs behind a forwarded port
 /// @param peers  all members of a cluster on one machine, this node included; empty if the cluster has keys, and
 ///     with them its own member list
 /// @param http   address of the API; port 0 picks a free one
 /// @param retention limits of this node's history
 /// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
 /// @param undoneAge how long the copies of undone files are kept; zero for ever
+/// @param rates  the current limits for far peers; asked each second
 public record NodeConfig(
         NodeId node,
         Path folder,
         Path state,
         Address address,
+        Address listen,
         Peers peers,
         Address http,
         Retention retention,
         Duration checkEvery,
-        Duration undoneAge) {
+        Duration undoneAge,
+        Supplier<RateLimits> rates) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
     /// Maximum number of founding members.
     public static final int PEERS_MAX = 31;
@@ -59,11 +65,13 @@ public record NodeConfig(
                 folder,
                 state,
                 peers.addresses().getOrDefault(node, NOWHERE),
+                peers.addresses().getOrDefault(node, NOWHERE),
                 peers,
                 http,
                 retention,
                 CHECK_EVERY,
-                Duration.ZERO);
+                Duration.ZERO,
+                () -> RateLimits.NONE);
     }
 
     /// The same with the default limits for history.
@@ -73,15 +81,46 @@ public record NodeConfig(
 
     /// A member of a cluster with keys.
     public NodeConfig(NodeHome home, Address address, Address http, Retention retention) {
-        this(home.node(), home.folder(), home.state(), address, NO_PEERS, http, retention, CHECK_EVERY, Duration.ZERO);
+        this(
+                home.node(),
+                home.folder(),
+                home.state(),
+                address,
+                address,
+                NO_PEERS,
+                http,
+                retention,
+                CHECK_EVERY,
+                Duration.ZERO,
+                () -> RateLimits.NONE);
     }
 
     public NodeConfig checking(Duration every) {
-        return new NodeConfig(node, folder, state, address, peers, http, retention, every, undoneAge);
+        return new NodeConfig(node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates);
     }
 
     public NodeConfig keepingUndone(Duration age) {
-        return new NodeConfig(node, folder, state, address, peers, http, retention, checkEvery, age);
+        return new NodeConfig(node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates);
+    }
+
+    public NodeConfig advertising(Address outside) {
+        return new NodeConfig(
+                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates);
+    }
+
+    public NodeConfig listeningOn(Address inside) {
+        return new NodeConfig(
+                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates);
+    }
+
+    public NodeConfig limitedBy(Supplier<RateLimits> limits) {
+        return new NodeConfig(
+                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits);
+    }
+
+    /// The address of the node's socket, see [OwnAddress#toBind].
+    public Address bound() {
+        return OwnAddress.toBind(listen);
     }
 
     public NodeConfig {
@@ -156,9 +195,12 @@ public record NodeConfig(
     private void checkOwnAddress() throws InvalidConfiguration {
         if (address.port() == 0 || UNSPECIFIED.contains(address.host())) {
             throw new InvalidConfiguration("the address " + address + " leads nowhere: name the one at which the other"
-                    + " servers reach this one, such as --listen 10.0.0.1:8001");
+                    + " servers reach this one, such as --listen 10.0.0.1:8001, or add --advertise HOST:PORT");
         }
-        if (canonical(http).equals(canonical(address))) {
+        if (listen.port() == 0) {
+            throw new InvalidConfiguration("--listen has port 0: name the port to which " + address + " leads");
+        }
+        if (canonical(http).equals(canonical(listen))) {
             throw new InvalidConfiguration("--listen and --http are both " + http + ": choose another port for one");
         }
     }

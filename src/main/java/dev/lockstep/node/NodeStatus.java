@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param freeBytes       free space on the folder's file system; -1 if unknown
 /// @param historyBytes    size of the history on this node
 /// @param undone          changes in this folder that the node has undone
-/// @param receiving       large contents that this node is receiving
+/// @param receiving       large or slow contents that this node is receiving
 /// @param inSync          whether folder, folder index and catalog agree at `placedIndex` and no change is being
 ///     processed
 /// @param selfCheck       results of the checks that the node makes by itself
@@ -100,14 +100,21 @@ public record NodeStatus(
     ///
     /// @param path null if the sender did not name it
     /// @param from the sending node
-    public record Incoming(String digest, @Nullable String path, long sizeBytes, long receivedBytes, String from) {
+    public record Incoming(
+            String digest,
+            @Nullable String path,
+            long sizeBytes,
+            long receivedBytes,
+            String from,
+            long bytesPerSecond) {
         static Incoming of(Receiving one) {
             return new Incoming(
                     one.content().digest().toString(),
                     one.path().map(RelativePath::toString).orElse(null),
                     one.content().sizeBytes(),
                     one.receivedBytes(),
-                    one.source().value());
+                    one.source().value(),
+                    one.bytesPerSecond());
         }
     }
 

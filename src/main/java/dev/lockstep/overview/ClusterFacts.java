@@ -116,7 +116,8 @@ record ClusterFacts(
 
     /// Members that count as answering but missed the last call.
     List<MemberFacts> late() {
-        return those(member -> member.isAnswering() && nowMillis - member.heardMillis() > LATE_MILLIS);
+        return those(member ->
+                member.isAnswering() && (member.motion().isSlow() || nowMillis - member.heardMillis() > LATE_MILLIS));
     }
 
     /// Whether every member has just reported that its folder has every commit and no other changes.

@@ -1,5 +1,6 @@
 package dev.lockstep.overview;
 
+import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -64,6 +65,10 @@ public final class ClusterOverview implements AutoCloseable {
     /// Members whose last call failed.
     private final Set<NodeId> silent = new HashSet<>();
 
+    /// Those among them whose call has not failed at once, but has had no answer in time.
+    private final Set<NodeId> overdue = new HashSet<>();
+
+    private final Standstills standstills = new Standstills();
     private long burstPlaced;
     private long burstChanges;
 
@@ -117,7 +122,14 @@ public final class ClusterOverview implements AutoCloseable {
         if (!method.equals(REPORT)) {
             throw new IOException("no such call: " + method);
         }
-        return Messages.encode(OwnReport.of(node.status(), failingHooks()));
+        return Messages.encode(ownReport(node.status()));
+    }
+
+    private Wire.NodeReport ownReport(NodeStatus status) {
+        return OwnReport.of(status, failingHooks()).toBuilder()
+                .setMovedBytes(node.lines().movedBytes())
+                .setIsCallingInVain(node.lines().isCallingInVain())
+                .build();
     }
 
     /// Takes the names of this server's hooks that fail. They are forgotten unless they are said again within a
@@ -226,7 +238,7 @@ public final class ClusterOverview implements AutoCloseable {
 
                 CompletableFuture<Void> noted = answer.whenComplete((done, failure) -> {
                     if (failure != null) {
-                        failed(member.node());
+                        failed(member.node(), failure.getCause() instanceof PeerCalls.Silent);
                     }
                 });
                 answers.add(
@@ -236,7 +248,7 @@ public final class ClusterOverview implements AutoCloseable {
             }
         }
         NodeStatus status = node.status();
-        heard(self, OwnReport.of(status, failingHooks()));
+        heard(self, ownReport(status));
         awaitAll(answers, patience);
         return facts(status);
     }
@@ -257,8 +269,9 @@ public final class ClusterOverview implements AutoCloseable {
         return silent.contains(member) && node.members().isReader(member);
     }
 
-    private synchronized void failed(NodeId member) {
+    private synchronized void failed(NodeId member, boolean isOverdue) {
         silent.add(member);
+        boolean _ = isOverdue ? overdue.add(member) : overdue.remove(member);
     }
 
     private void heard(Member member, Wire.NodeReport report) {
@@ -268,6 +281,7 @@ public final class ClusterOverview implements AutoCloseable {
 
     private synchronized void heard(NodeId member, Wire.NodeReport report) {
         silent.remove(member);
+        overdue.remove(member);
         Heard before = heard.get(member);
         long nowMillis = clock.millis();
         heard.put(
@@ -282,6 +296,10 @@ public final class ClusterOverview implements AutoCloseable {
         node.members().learners().forEach(member -> members.add(facts(member, false, nowMillis)));
         members.sort(Comparator.comparing(MemberFacts::votes).reversed().thenComparing(MemberFacts::node));
         heard.keySet().retainAll(node.members().all().stream().map(Member::node).toList());
+        standstills.keepOnly(members.stream()
+                .filter(MemberFacts::isAnswering)
+                .map(one -> new NodeId(one.node()))
+                .toList());
         long left = members.stream().mapToLong(MemberFacts::left).max().orElse(0);
         if (left == 0) {
             burstPlaced = status.placedEntries();
@@ -323,15 +341,26 @@ public final class ClusterOverview implements AutoCloseable {
                 }
             }
         }
+        boolean isSlow = !isAnswering
+                && overdue.contains(member.node())
+                && ((last != null && nowMillis - heardMillis < HEARD_LATELY_MILLIS)
+                        || node.lines().hasAnswered(member.node(), Duration.ofMillis(HEARD_LATELY_MILLIS)));
+        long committed = heard.values().stream()
+                .mapToLong(one -> one.report().getCommittedIndex())
+                .max()
+                .orElse(0);
+        long stillMillis =
+                last == null ? 0 : standstills.stillMillis(member.node(), last.report(), committed, nowMillis);
         return new MemberFacts(
                 member.node().value(),
                 member.address(),
                 votes,
-                isAnswering,
+                isAnswering || isSlow,
                 heardMillis,
                 last == null ? Wire.NodeReport.getDefaultInstance() : last.report(),
                 last == null ? Speed.NONE : last.pace(),
-                last == null ? 0 : nowMillis - last.calmMillis());
+                last == null ? 0 : nowMillis - last.calmMillis(),
+                new MemberFacts.Motion(isSlow, stillMillis));
     }
 
     @Override

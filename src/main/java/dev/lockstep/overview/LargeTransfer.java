@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A large file that is being copied to some of the nodes.
+/// A large or slow file that is being copied to some of the nodes.
 ///
 /// @param path  null if no node knows it
 /// @param bytes size of the file
@@ -23,7 +23,20 @@ public record LargeTransfer(@Nullable String path, long bytes, String from, List
     }
 
     /// @param bytes received so far
-    public record Share(String node, long bytes) {}
+    /// @param bytesPerSecond null if the node does not report it, as `secondsLeft`
+    public record Share(
+            String node,
+            long bytes,
+            @Nullable Long bytesPerSecond,
+            @Nullable Long secondsLeft) {
+        static Share of(String node, Wire.NodeReport.Incoming incoming) {
+            long bytes = incoming.getReceivedBytes();
+            long rate = incoming.getBytesPerSecond();
+            return rate == 0
+                    ? new Share(node, bytes, null, null)
+                    : new Share(node, bytes, rate, Math.ceilDiv(incoming.getSizeBytes() - bytes, rate));
+        }
+    }
 
     static List<LargeTransfer> of(ClusterFacts facts) {
         Map<Digest, List<Map.Entry<String, Wire.NodeReport.Incoming>>> byContent = new LinkedHashMap<>();
@@ -52,7 +65,7 @@ public record LargeTransfer(@Nullable String path, long bytes, String from, List
                 first.getSizeBytes(),
                 first.getSource(),
                 shares.stream()
-                        .map(share -> new Share(share.getKey(), share.getValue().getReceivedBytes()))
+                        .map(share -> Share.of(share.getKey(), share.getValue()))
                         .toList());
     }
 }

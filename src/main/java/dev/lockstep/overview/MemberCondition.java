@@ -19,6 +19,15 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
             return new MemberCondition(
                     Tone.OFF, "no answer for " + since, behind == 0 ? null : Words.count(behind, "change") + " behind");
         }
+        if (member.isStalled(cluster.committed()) && cluster.hasQuorum()) {
+            return new MemberCondition(
+                    Tone.LATER,
+                    "changes wait",
+                    "no byte has moved for " + Words.duration(member.motion().stillMillis()));
+        }
+        if (member.motion().isSlow()) {
+            return new MemberCondition(Tone.BUSY, "slow", "its line or its machine is busy");
+        }
         if (!report.getHasQuorum()) {
             String what =
                     report.getPending() == 0 ? "waits" : Words.count(report.getPending(), "change") + " to agree on";

@@ -10,11 +10,12 @@ import java.util.Set;
 /// One member, as another one sees it.
 ///
 /// @param votes       whether it is a voter
-/// @param isAnswering whether it answered the last call
+/// @param isAnswering whether it answered the last call, or is merely slow
 /// @param heardMillis time of its last report, since 1970
 /// @param report      the last one; the default instance if there is none
 /// @param pace        between its last two reports
 /// @param busyMillis  how long all its reports have said that it is busy
+/// @param motion      whether it is slow, or stuck
 record MemberFacts(
         String node,
         Address address,
@@ -23,12 +24,14 @@ record MemberFacts(
         long heardMillis,
         Wire.NodeReport report,
         Speed pace,
-        long busyMillis) {
+        long busyMillis,
+        Motion motion) {
     /// A busy node always lags by a few commits. Only a larger or lasting lag counts.
     private static final int LAG_MIN = 100;
 
     private static final int LAG_MANY = 2_000;
     private static final long LASTS_MILLIS = 3_000;
+    private static final long STALLED_MILLIS = 60_000;
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
 
@@ -42,6 +45,17 @@ record MemberFacts(
         static final Speed NONE = new Speed(0, 0);
     }
 
+    /// @param isSlow      whether its last report was too late, although other bytes of it arrive
+    /// @param stillMillis for how long its reports have shown work and no progress
+    record Motion(boolean isSlow, long stillMillis) {}
+
+    /// Whether changes have waited for a minute while no byte has moved, for no reason that the member knows.
+    boolean isStalled(long committed) {
+        boolean isExplained = isFull() || isRefused() || isHalted() || report.getNoRoom() > 0;
+        boolean waits = report.getAppliedIndex() < committed || (left() > 0 && report.getIsCallingInVain());
+        return isAnswering && hasReported() && !isExplained && waits && motion.stillMillis() > STALLED_MILLIS;
+    }
+
     /// With all other texts of the report replaced, because the verdict quotes them.
     MemberFacts withoutReasons() {
         Wire.NodeReport.Builder shown = report.toBuilder();
@@ -50,7 +64,7 @@ record MemberFacts(
                 shown.setField(field, field.isRepeated() ? List.of() : ClusterView.HIDDEN);
             }
         }
-        return new MemberFacts(node, address, votes, isAnswering, heardMillis, shown.build(), pace, busyMillis);
+        return new MemberFacts(node, address, votes, isAnswering, heardMillis, shown.build(), pace, busyMillis, motion);
     }
 
     boolean hasReported() {

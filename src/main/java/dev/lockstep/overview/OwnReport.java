@@ -69,7 +69,8 @@ final class OwnReport {
                     .setPath(Objects.requireNonNullElse(one.path(), ""))
                     .setSizeBytes(one.sizeBytes())
                     .setReceivedBytes(one.receivedBytes())
-                    .setSource(one.from()));
+                    .setSource(one.from())
+                    .setBytesPerSecond(one.bytesPerSecond()));
         }
         for (NodeStatus.PeerStatus peer : status.peers()) {
             if (peer.silentMillis() >= 0) {

@@ -82,6 +82,8 @@ public record Verdict(
                         && member.report().getRefused() > member.report().getNoHolders())
                 .forEach(member -> found.add(refused(member)));
         facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
+        facts.those(member -> facts.hasQuorum() && member.isStalled(facts.committed()))
+                .forEach(member -> found.add(stalled(member, facts)));
         working(facts, found);
         found.add(calm(facts));
         // The sort is stable: among equally urgent findings the first one wins.
@@ -276,6 +278,19 @@ public record Verdict(
                 problem.contains("fs.inotify")
                         ? new Advice("Raise a limit of its kernel:", on(member, facts, "sysctl -w " + limit), null)
                         : Advice.of("The reason: " + problem + "."));
+        return draft;
+    }
+
+    private static Finding stalled(MemberFacts member, ClusterFacts facts) {
+        long millis = member.motion().stillMillis();
+        Finding draft = new Finding(
+                "stalled",
+                Tone.LATER,
+                "Changes wait on " + member.node() + ": no byte has moved for " + Words.duration(millis) + ".",
+                "The node is connected, but files do not get through. Often a tunnel loses large packets.");
+        draft.node = member.node();
+        draft.since = facts.nowMillis() - millis;
+        draft.steps.add(new Advice("This measures its lines:", on(member, facts, "sudo lockstep doctor"), null));
         return draft;
     }
 

@@ -117,7 +117,7 @@ final class OpenProposals implements TurnTaker {
         this.proposer = new Proposer(
                 parts.node(),
                 parts.incarnation(),
-                parts.cluster(),
+                new Proposer.Cluster(parts.cluster(), parts.fittingBytes()),
                 parts.encoder(),
                 loop,
                 parts.clock(),
@@ -254,7 +254,7 @@ final class OpenProposals implements TurnTaker {
         if (isAllPlanned && ready.isEmpty()) {
             small.clear();
         }
-        proposer.step(nowNanos);
+        proposer.step(nowNanos, catalog.appliedIndex());
         copies.expire(this::undecidedContents);
     }
 
@@ -317,13 +317,13 @@ final class OpenProposals implements TurnTaker {
     /// As many changes as fit into one proposal if their names are not unusually long.
     private List<Step.ProposedChange> nextBatch() {
         List<Step.ProposedChange> batch = new ArrayList<>();
+        int fittingBytes = proposer.fittingBytes();
         int contentBytes = 0;
         int records = 0;
         while (!ready.isEmpty() && records <= RECORDS_MAX) {
             List<Step.ProposedChange> group = ready.getFirst();
             contentBytes += group.stream().mapToInt(OpenProposals::contentBytes).sum();
-            boolean isFull = batch.size() + group.size() > Proposal.CHANGES_MAX
-                    || contentBytes > Limits.PROPOSAL_CONTENT_BYTES_MAX;
+            boolean isFull = batch.size() + group.size() > Proposal.CHANGES_MAX || contentBytes > fittingBytes;
             if (!batch.isEmpty() && (isFull || !person(group).equals(person(batch)))) {
                 break;
             }

@@ -35,7 +35,10 @@ public final class PortHolder {
     /// The message for the administrator when binding an address has failed.
     public String inUse(String purpose, Address address, IOException failure) {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
-            return address.host() + " is no address of this machine: name one that `ip address` shows";
+            return address.host() + " is no address of this machine: name one that `ip address` shows"
+                    + (purpose.equals("Raft")
+                            ? ", or, if a router forwards it to this machine, name it by --advertise"
+                            : "");
         }
         Set<String> sockets = sockets(address.port());
         String which = purpose + " port " + address.port() + " (" + address + ")";

@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// A connection without encryption.
 public final class PlainStream implements Stream {
@@ -15,9 +18,10 @@ public final class PlainStream implements Stream {
 
     private final SocketChannel socket;
     private final Duration readTimeout;
+    private volatile long movedNanos;
 
     /// @param socket      connected, in blocking mode; closed with this stream
-    /// @param readTimeout the longest time that one read may take
+    /// @param readTimeout the longest silence during a read
     public PlainStream(SocketChannel socket, Duration readTimeout) {
         this.socket = socket;
         this.readTimeout = readTimeout;
@@ -32,7 +36,7 @@ public final class PlainStream implements Stream {
         });
     }
 
-    /// Runs an action that reads from the socket, and closes the socket if it takes longer than the read timeout.
+    /// Runs an action that reads from the socket, and closes the socket if no byte arrives for the read timeout.
     void reading(Action action) throws IOException {
         within(readTimeout, action);
     }
@@ -42,6 +46,7 @@ public final class PlainStream implements Stream {
         if (socket.read(target) < 0) {
             throw new EOFException("the other side closed the connection");
         }
+        movedNanos = System.nanoTime();
     }
 
     @Override
@@ -61,18 +66,27 @@ public final class PlainStream implements Stream {
     /// A blocking socket has no timeout of its own, so the socket is closed to end the action.
     private void within(Duration timeout, Action action) throws IOException {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var _ = done.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
-            close();
-            return null;
-        });
+        movedNanos = System.nanoTime();
+        watch(done, timeout.toNanos());
         try {
             action.run();
         } catch (IOException failed) {
             throw done.isCompletedExceptionally()
-                    ? new IOException("not done in " + timeout.toSeconds() + " s", failed)
+                    ? new IOException("silent for " + timeout.toSeconds() + " s", failed)
                     : failed;
         } finally {
             done.complete(null);
+        }
+    }
+
+    private void watch(CompletableFuture<Void> done, long timeoutNanos) {
+        long leftNanos = movedNanos + timeoutNanos - System.nanoTime();
+        if (leftNanos > 0) {
+            Future<?> next = ForkJoinPool.commonPool()
+                    .schedule(() -> watch(done, timeoutNanos), leftNanos, TimeUnit.NANOSECONDS);
+            var _ = done.whenComplete((_, _) -> next.cancel(false));
+        } else if (done.completeExceptionally(new TimeoutException())) {
+            close();
         }
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.transfer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /// Fetches parts of one content from one peer, in the order requested. Used by one thread.
 interface Carrier extends AutoCloseable {
@@ -17,6 +18,13 @@ interface Carrier extends AutoCloseable {
         ///
         /// @return valid until the next answer is taken
         ByteBuffer take() throws IOException;
+
+        /// Waits for the bytes for a limited time.
+        ///
+        /// @return false if they are late
+        default boolean arrivesWithin(Duration time) throws IOException {
+            return true;
+        }
     }
 
     @Override

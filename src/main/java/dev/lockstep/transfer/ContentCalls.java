@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Part;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// Answers the calls of peers for contents. Thread-safe.
@@ -36,6 +38,8 @@ final class ContentCalls {
 
     private final ContentStore store;
     private final Turns turns;
+    private final Lines lines;
+    private final AtomicLong sentBytes = new AtomicLong();
     private final Fetcher fetcher;
     private final Predicate<Digest> isClaimed;
     private final Map<Wire.Cut, CompletableFuture<Bytes>> cuts = new LinkedHashMap<>() {
@@ -51,17 +55,18 @@ final class ContentCalls {
         CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources);
     }
 
-    ContentCalls(ContentStore store, Turns turns, Fetcher fetcher, Predicate<Digest> isClaimed) {
+    ContentCalls(ContentStore store, Turns turns, Lines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
         this.turns = turns;
+        this.lines = lines;
         this.fetcher = fetcher;
     }
 
     /// Answers a call whose method begins with [Transfer#PREFIX].
-    Bytes serve(String method, Bytes request) throws IOException {
+    Bytes serve(String method, Bytes request, boolean isFar) throws IOException {
         return switch (method) {
-            case Transfer.FETCH -> serveFetch(Messages.decode(Wire.Fetch.parser(), request));
+            case Transfer.FETCH -> sent(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);
             case Transfer.CUT -> serveCut(Messages.decode(Wire.Cut.parser(), request));
             case Transfer.STAGE -> serveStage(Messages.decode(Wire.Stage.parser(), request));
             case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
@@ -69,9 +74,26 @@ final class ContentCalls {
             case Transfer.DATA -> serveData(new Digest(request));
             case Transfer.STREAMS -> TAKES_PARCELS;
             case Turns.TURN -> turns.grant(new Digest(request));
-            case Transfer.TOGETHER -> serveTogether(Messages.decode(Wire.Has.parser(), request));
+            case Transfer.TOGETHER -> sent(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw new IOException("no such call: " + method);
         };
+    }
+
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    private Bytes sent(Bytes answer, boolean isFar) throws IOException {
+        sentBytes.addAndGet(answer.size());
+        if (isFar) {
+            try {
+                Thread.sleep(lines.sending().take(answer.size()));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new IOException("stopping", interrupted);
+            }
+        }
+        return answer;
     }
 
     private Bytes serveFetch(Wire.Fetch fetch) throws IOException {
@@ -96,7 +118,7 @@ final class ContentCalls {
             before = cuts.putIfAbsent(asked, answer);
         }
         if (before != null) {
-            return Transfer.await(before, Transfer.CHUNK_TIMEOUT);
+            return Transfer.await(before, Transfer.SILENCE_MAX);
         }
         try (OpenContent content = store.openToCompare(new Digest(Messages.copy(asked.getDigest())))) {
             if (content == null) {
@@ -160,15 +182,15 @@ final class ContentCalls {
 
     private Bytes serveStage(Wire.Stage stage) throws IOException {
         if (store.growing().has(Transfer.content(stage), Transfer.path(stage).orElse(RelativePath.ROOT))) {
-            return stageAnswer(true);
+            return stageAnswer(stage, true);
         }
         CompletableFuture<Void> staged =
                 fetcher.fetch(Transfer.content(stage), Transfer.path(stage), List.of(new NodeId(stage.getOrigin())));
         try {
             staged.get(STAGE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-            return stageAnswer(true);
+            return stageAnswer(stage, true);
         } catch (TimeoutException working) {
-            return stageAnswer(false);
+            return stageAnswer(stage, false);
         } catch (ExecutionException failure) {
             throw new IOException(String.valueOf(failure.getMessage()), failure);
         } catch (InterruptedException interrupted) {
@@ -177,8 +199,11 @@ final class ContentCalls {
         }
     }
 
-    private static Bytes stageAnswer(boolean isDurable) {
-        return Messages.encode(
-                Wire.StageAnswer.newBuilder().setIsDurable(isDurable).build());
+    private Bytes stageAnswer(Wire.Stage stage, boolean isDurable) {
+        long rate = lines.to(new NodeId(stage.getOrigin())).contents().rate().orElse(0);
+        return Messages.encode(Wire.StageAnswer.newBuilder()
+                .setIsDurable(isDurable)
+                .setBytesPerSecond(rate)
+                .build());
     }
 }

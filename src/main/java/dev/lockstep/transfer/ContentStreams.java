@@ -2,6 +2,7 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
+import dev.lockstep.history.Changes.Answer;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
@@ -104,6 +105,7 @@ final class ContentStreams {
         private final ByteBuffer part = memory.allocate(Transfer.CHUNK_BYTES).asByteBuffer();
         private boolean isBegun;
         private boolean isBroken;
+        private long tookNanos;
 
         private Streaming(Stream stream, Digest content, Carrier calls) {
             this.stream = stream;
@@ -126,7 +128,23 @@ final class ContentStreams {
             } catch (IOException failed) {
                 fallBack(failed);
             }
-            return () -> take(offset, length);
+            return new Answer() {
+                @Override
+                public ByteBuffer take() throws IOException {
+                    long beganNanos = System.nanoTime();
+                    ByteBuffer bytes = Streaming.this.take(offset, length);
+                    tookNanos = System.nanoTime() - beganNanos;
+                    return bytes;
+                }
+
+                /// A read cannot be limited, so the one before is judged.
+                @Override
+                public boolean arrivesWithin(Duration time) {
+                    long lastNanos = tookNanos;
+                    tookNanos = 0;
+                    return lastNanos < time.toNanos();
+                }
+            };
         }
 
         private ByteBuffer take(long offset, int length) throws IOException {

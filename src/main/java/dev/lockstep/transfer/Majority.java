@@ -59,9 +59,20 @@ final class Majority {
     /// @param request leads to a call of [#answered]
     void reserve(Runnable request) {
         synchronized (this) {
-            reserve.addFirst(request);
+            reserve.addLast(request);
         }
         decide();
+    }
+
+    /// Makes a request of the reserve now, because an expected answer is slow. Does nothing if it was made already.
+    void hedge(Runnable request) {
+        synchronized (this) {
+            if (reached.isDone() || !reserve.remove(request)) {
+                return;
+            }
+            expected++;
+        }
+        request.run();
     }
 
     private void decide() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the parts of a wanted content that a local file already contains, usually the previous revision. Used by
 /// one thread at a time.
-final class OwnParts implements Transfer.Parts, AutoCloseable {
+final class OwnParts implements Pulls.Parts, AutoCloseable {
     /// In larger files only parts at an unchanged offset are found, because the table of all parts would take too
     /// much memory.
     private static final long SEARCHED_BYTES_MAX = 32L << 30;

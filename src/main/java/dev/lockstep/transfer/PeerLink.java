@@ -8,6 +8,6 @@ import java.util.concurrent.CompletableFuture;
 /// Calls other nodes.
 @FunctionalInterface
 public interface PeerLink {
-    /// @return completes with the answer; fails if there is none in time
-    CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request, Duration timeout);
+    /// @return completes with the answer, however long it takes; fails if the peer is silent for `silenceMax`
+    CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request, Duration silenceMax);
 }

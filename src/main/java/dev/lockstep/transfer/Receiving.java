@@ -5,9 +5,11 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import java.util.Optional;
 
-/// A large content that this node is receiving.
+/// A content that this node is receiving, and that is large or has taken a second.
 ///
 /// @param path          of the file in the folder; empty if the sender did not name it
 /// @param receivedBytes out of `content.sizeBytes()`
 /// @param source        the node that sends the content
-public record Receiving(Content.File content, Optional<RelativePath> path, long receivedBytes, NodeId source) {}
+/// @param bytesPerSecond since this source began
+public record Receiving(
+        Content.File content, Optional<RelativePath> path, long receivedBytes, NodeId source, long bytesPerSecond) {}

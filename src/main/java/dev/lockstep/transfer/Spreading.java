@@ -2,16 +2,15 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.LackOfRoom;
-import dev.lockstep.model.Bytes;
+import dev.lockstep.line.Line;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.wire.Messages;
-import dev.lockstep.wire.Wire;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,22 +20,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/// The write quorum: chooses the voters that get a content, and decides when it is durable. The other servers are
-/// asked first. This node's private copy, and then the witness, make up for those that fail. Thread-safe.
+/// The write quorum: chooses the voters that get a content, and decides when it is durable. The near servers are asked
+/// first. This node's private copy, then the far servers, the best first, and then the witness make up for those that
+/// are missing, fail or are slow. So a content crosses a far line only if the majority needs that; the other servers
+/// fetch it after the commit. Thread-safe.
 final class Spreading {
-    private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(5);
+    /// A near server is slow if it takes longer than this, and a second for each megabyte.
+    private static final int SLOW_SECONDS = 10;
+
     private static final int PRIVATE_COPIES_MAX = 16;
 
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
     private final Supplier<Optional<NodeId>> witness;
     private final PeerLink link;
+    private final Lines lines;
     private final ContentStore store;
     private final Batches batches;
     private final Transfer.Threads threads;
     private final Semaphore copying = new Semaphore(PRIVATE_COPIES_MAX, true);
     /// Peers that did not take the last content.
     private final Set<NodeId> failing = ConcurrentHashMap.newKeySet();
+    /// Near peers that were too slow for the last content. They get one second for the next.
+    private final Set<NodeId> overdue = ConcurrentHashMap.newKeySet();
     /// The number of attempts under way for each content.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
 
@@ -46,18 +52,12 @@ final class Spreading {
         CompletableFuture<Parcels.Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path);
     }
 
-    Spreading(
-            NodeId self,
-            Supplier<List<NodeId>> voters,
-            Supplier<Optional<NodeId>> witness,
-            PeerLink link,
-            ContentStore store,
-            Batches batches,
-            Transfer.Threads threads) {
+    Spreading(NodeId self, Transfer.Reach reach, ContentStore store, Batches batches, Transfer.Threads threads) {
         this.self = self;
-        this.voters = voters;
-        this.witness = witness;
-        this.link = link;
+        this.voters = reach.voters();
+        this.witness = reach.witness();
+        this.link = reach.link();
+        this.lines = reach.lines();
         this.store = store;
         this.batches = batches;
         this.threads = threads;
@@ -74,13 +74,14 @@ final class Spreading {
         List<NodeId> peers = all.stream()
                 .filter(one -> !one.equals(self) && !reserve.equals(Optional.of(one)))
                 .toList();
+        List<NodeId> near =
+                peers.stream().filter(peer -> !lines.to(peer).isFar()).toList();
+        List<NodeId> spare = new ArrayList<>(lines.bestReceiverFirst(peers));
+        spare.removeAll(near);
+        reserve.ifPresent(spare::add);
         underWay.merge(content.digest(), 1, Integer::sum);
-        Majority majority = new Majority(all.size(), peers.size());
-        if (all.contains(self)) {
-            majority.reserve(() -> ask(self, majority, () -> stagePrivately(content, path, all)));
-        }
-        reserve.ifPresent(last -> majority.reserve(() -> send(last, content, path, majority)));
-        peers.forEach(peer -> send(peer, content, path, majority));
+        Round round = new Round(content, path, all, near, spare);
+        Majority majority = round.start();
         // Callers try again at once, perhaps for weeks.
         return majority.reached()
                 .exceptionallyComposeAsync(CompletableFuture::failedFuture, threads.afterPause())
@@ -88,55 +89,132 @@ final class Spreading {
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
     }
 
-    private void send(NodeId peer, Content.File content, Optional<RelativePath> path, Majority majority) {
-        Runnable call = () -> ask(peer, majority, () -> stageAt(peer, content, path));
-        if (content.sizeBytes() > Limits.INLINE_BYTES_MAX && content.sizeBytes() <= Transfer.LARGE_BYTES) {
-            var _ = batches.send(peer, content, path).thenAccept(arrival -> count(peer, arrival, majority, call));
-        } else {
-            call.run();
-        }
-    }
+    /// The requests for one content.
+    private final class Round {
+        private final Content.File content;
+        private final Optional<RelativePath> path;
+        private final List<NodeId> all;
+        private final List<NodeId> near;
+        private final Majority majority;
+        private final Runnable ownCopy;
+        private final List<Runnable> spare;
+        private final Set<NodeId> answered = ConcurrentHashMap.newKeySet();
 
-    /// @param call takes over if the content did not arrive in a parcel
-    private void count(NodeId peer, Parcels.Arrival arrival, Majority majority, Runnable call) {
-        switch (arrival) {
-            case DURABLE -> {
-                failing.remove(peer);
-                majority.answered(true, null);
+        /// @param spare the peers that are asked only if the others do not suffice, in order
+        private Round(
+                Content.File content,
+                Optional<RelativePath> path,
+                List<NodeId> all,
+                List<NodeId> near,
+                List<NodeId> spare) {
+            this.content = content;
+            this.path = path;
+            this.all = all;
+            this.near = near;
+            // One more answer is expected until the reserve is complete.
+            this.majority = new Majority(all.size(), near.size() + 1);
+            this.ownCopy = () -> ask(self, () -> stagePrivately(content, path, all));
+            this.spare = spare.stream().<Runnable>map(peer -> () -> send(peer)).toList();
+        }
+
+        private Majority start() {
+            if (all.contains(self)) {
+                majority.reserve(ownCopy);
             }
-            case SILENT -> {
-                failing.add(peer);
-                majority.isLate(call);
+            spare.forEach(majority::reserve);
+            majority.answered(false, null);
+            near.forEach(this::send);
+            if (!spare.isEmpty() && !near.isEmpty()) {
+                watch(0);
             }
-            case REFUSED -> {
-                // The peer may have placed the file by now. A call would leave another copy there.
-                if (!majority.reached().isDone()) {
-                    call.run();
+            return majority;
+        }
+
+        /// Asks one spare peer for each near one that is slow.
+        private void watch(long seconds) {
+            boolean isOverdue = seconds > SLOW_SECONDS + (content.sizeBytes() >> 20);
+            List<NodeId> slow = near.stream()
+                    .filter(peer -> !answered.contains(peer) && (isOverdue || (seconds > 0 && overdue.contains(peer))))
+                    .toList();
+            overdue.addAll(slow);
+            spare.stream().limit(slow.size()).forEach(majority::hedge);
+            if (!isOverdue) {
+                threads.afterPause().execute(() -> {
+                    if (!majority.reached().isDone()) {
+                        watch(seconds + 1);
+                    }
+                });
+            }
+        }
+
+        private void send(NodeId peer) {
+            Line line = lines.to(peer);
+            Runnable call =
+                    () -> ask(peer, () -> new StageCall(link, content, path, self).sendTo(peer, line::peerReceives));
+            if (!line.isFar()
+                    && content.sizeBytes() > Limits.INLINE_BYTES_MAX
+                    && content.sizeBytes() <= Transfer.LARGE_BYTES) {
+                var _ = batches.send(peer, content, path).thenAccept(arrival -> count(peer, arrival, call));
+            } else {
+                call.run();
+            }
+        }
+
+        /// @param call takes over if the content did not arrive in a parcel
+        private void count(NodeId peer, Parcels.Arrival arrival, Runnable call) {
+            switch (arrival) {
+                case DURABLE -> holds(peer);
+                case SILENT -> {
+                    failing.add(peer);
+                    answered.add(peer);
+                    majority.isLate(call);
                 }
+                case REFUSED -> {
+                    // The peer may have placed the file by now. A call would leave another copy there.
+                    if (!majority.reached().isDone()) {
+                        call.run();
+                    }
+                }
+            }
+        }
+
+        private void ask(NodeId voter, Attempt staging) {
+            threads.workers().execute(() -> {
+                try {
+                    staging.run();
+                } catch (IOException | RuntimeException refused) {
+                    failing.add(voter);
+                    answered.add(voter);
+                    if (lines.to(voter).isFar()) {
+                        lines.to(voter).wasSlow();
+                    }
+                    majority.answered(
+                            false,
+                            LackOfRoom.reason(refused)
+                                    .map(why -> voter + " has " + why)
+                                    .orElse(null));
+                    return;
+                }
+                holds(voter);
+            });
+        }
+
+        /// Once one peer has the content, the others have a second to follow. Then the private copy is cheaper.
+        private void holds(NodeId voter) {
+            failing.remove(voter);
+            answered.add(voter);
+            if (!majority.reached().isDone()) {
+                overdue.remove(voter);
+            }
+            majority.answered(true, null);
+            if (!majority.reached().isDone()) {
+                threads.afterPause().execute(() -> majority.hedge(ownCopy));
             }
         }
     }
 
     private interface Attempt {
         void run() throws IOException;
-    }
-
-    private void ask(NodeId voter, Majority majority, Attempt staging) {
-        threads.workers().execute(() -> {
-            try {
-                staging.run();
-            } catch (IOException | RuntimeException refused) {
-                failing.add(voter);
-                majority.answered(
-                        false,
-                        LackOfRoom.reason(refused)
-                                .map(why -> voter + " has " + why)
-                                .orElse(null));
-                return;
-            }
-            failing.remove(voter);
-            majority.answered(true, null);
-        });
     }
 
     private void stagePrivately(Content.File content, Optional<RelativePath> path, List<NodeId> all)
@@ -161,16 +239,5 @@ final class Spreading {
         if (wanted > 0 && new ContentQuestions(link).answering(doubtful).size() < wanted) {
             throw new IOException("no majority answers");
         }
-    }
-
-    /// Asks a peer to stage the content, and repeats the call until the content is durable there or the call
-    /// fails.
-    private void stageAt(NodeId peer, Content.File content, Optional<RelativePath> path) throws IOException {
-        Bytes request = Messages.encode(
-                Transfer.stage(content, path).setOrigin(self.value()).build());
-        Bytes answer;
-        do {
-            answer = Transfer.await(link.call(peer, Transfer.STAGE, request, STAGE_TIMEOUT), STAGE_TIMEOUT);
-        } while (!Messages.decode(Wire.StageAnswer.parser(), answer).getIsDurable());
     }
 }

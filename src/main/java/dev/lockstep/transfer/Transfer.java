@@ -1,12 +1,13 @@
 package dev.lockstep.transfer;
 
-import com.google.protobuf.ByteString;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Part;
 import dev.lockstep.content.Receiver;
 import dev.lockstep.content.Reservations;
+import dev.lockstep.line.Line;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -17,16 +18,16 @@ import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -34,7 +35,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -55,32 +55,30 @@ public final class Transfer implements PeerContents, AutoCloseable {
     static final String TOGETHER = PREFIX + "together";
     static final String CUT = PREFIX + "cut";
     static final String STREAMS = PREFIX + "streams";
-    private static final int WINDOW_CHUNKS = 4;
+
     /// For smaller contents, parts of the previous revision are not reused.
     static final long REUSED_BYTES_MIN = 1 << 20;
-    /// Chunks in memory at once. Large contents have a separate limit, so that small ones do not wait for them.
-    private static final int CHUNKS_MAX = 16;
+
     static final long LARGE_BYTES = 8L * CHUNK_BYTES;
-    private static final int LARGE_CHUNKS_MAX = 2 * WINDOW_CHUNKS;
-    static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
+
+    static final Duration SILENCE_MAX = Duration.ofSeconds(30);
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(5);
     /// Most contents in one question.
     static final int HAS_MAX = 256;
 
-    private final NodeId self;
     private final Supplier<List<NodeId>> voters;
     private final PeerLink link;
+    private final Lines lines;
     private final ContentStore store;
     private final ContentStreams streams;
     private final Parcels parcels;
     private final Spreading spreading;
-    private final Turns turns;
+    private final Sources sources;
+    private final Pulls pulls;
     private final ContentCalls calls;
     private volatile Supplier<List<NodeId>> readers = List::of;
-    private final Semaphore chunks = new Semaphore(CHUNKS_MAX, true);
-    private final Semaphore largeChunks = new Semaphore(LARGE_CHUNKS_MAX, true);
     private final Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
-    /// The large contents among those under way. [#LARGE_CHUNKS_MAX] keeps them few.
+    /// The large or slow contents among those under way.
     private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
     private final Executor workers;
     private final Runnable stop;
@@ -91,7 +89,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// @param afterPause runs a task about a second later
     /// @param stop interrupts the workers
     public record Threads(Executor workers, Executor afterPause, Runnable stop) {
-        static Threads virtual() {
+        public static Threads virtual() {
             ExecutorService workers = Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("transfer-", 0).factory());
             Executor untilStopped = task -> {
@@ -106,8 +104,14 @@ public final class Transfer implements PeerContents, AutoCloseable {
         }
     }
 
-    /// @param voters all voting nodes, including this one
+    /// The other members, and the ways to them.
+    ///
+    /// @param voters  all voting nodes, including this one
     /// @param witness the one among them that gets a content only if a server cannot take it
+    public record Reach(
+            Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, Lines lines) {}
+
+    /// Takes all peers for near.
     public Transfer(
             NodeId self,
             Supplier<List<NodeId>> voters,
@@ -115,35 +119,36 @@ public final class Transfer implements PeerContents, AutoCloseable {
             PeerLink link,
             PeerStreamLink streamLink,
             ContentStore store) {
-        this(self, voters, witness, link, Optional.of(streamLink), store, Threads.virtual());
+        this(
+                self,
+                new Reach(voters, witness, link, new Lines(System::nanoTime)),
+                Optional.of(streamLink),
+                store,
+                Threads.virtual());
     }
 
     /// @param streamLink without one, all bytes travel in calls
     public Transfer(
-            NodeId self,
-            Supplier<List<NodeId>> voters,
-            Supplier<Optional<NodeId>> witness,
-            PeerLink link,
-            Optional<PeerStreamLink> streamLink,
-            ContentStore store,
-            Threads threads) {
-        PeerStreamLink lines = streamLink.orElse(_ -> {
+            NodeId self, Reach reach, Optional<PeerStreamLink> streamLink, ContentStore store, Threads threads) {
+        PeerStreamLink opener = streamLink.orElse(_ -> {
             throw new IOException("no streams");
         });
         this.workers = threads.workers();
         this.stop = threads.stop();
-        this.self = self;
-        this.voters = voters;
-        this.link = link;
+        this.voters = reach.voters();
+        this.link = reach.link();
+        this.lines = reach.lines();
         this.store = store;
-        this.turns = new Turns(link, System::nanoTime);
-        this.streams = new ContentStreams(lines, store, new ParcelIntake(store, underWay), turns);
-        this.parcels = new Parcels(peer -> openForParcels(lines, peer), store, Parcels.SILENCE_MAX);
+        Turns turns = new Turns(link, System::nanoTime);
+        this.streams = new ContentStreams(opener, store, new ParcelIntake(store, underWay), turns);
+        this.parcels = new Parcels(peer -> openForParcels(opener, peer), store, Parcels.SILENCE_MAX);
+        this.sources = new Sources(self, voters, reach.witness(), () -> readers.get(), link, lines, turns);
+        this.pulls = new Pulls(link, lines, streams);
         Spreading.Batches batches = streamLink.isPresent()
                 ? parcels::send
                 : (_, _, _) -> CompletableFuture.completedFuture(Parcels.Arrival.REFUSED);
-        this.spreading = new Spreading(self, voters, witness, link, store, batches, threads);
-        this.calls = new ContentCalls(store, turns, this::fetch, spreading::claims);
+        this.spreading = new Spreading(self, reach, store, batches, threads);
+        this.calls = new ContentCalls(store, turns, lines, this::fetch, spreading::claims);
     }
 
     // --- to the others ---
@@ -196,29 +201,13 @@ public final class Transfer implements PeerContents, AutoCloseable {
         readers = allReaders;
     }
 
-    /// Spreads the fetches of readers over all nodes that have the content.
-    private List<NodeId> inTurn(Content.File content, List<NodeId> sources) throws InterruptedException {
-        List<NodeId> fellows = new ArrayList<>(readers.get());
-        if (!fellows.remove(self) || fellows.isEmpty()) {
-            return sources;
-        }
-        List<NodeId> order = new ArrayList<>(sources);
-        Collections.shuffle(order);
-        if (content.sizeBytes() > LARGE_BYTES) {
-            Collections.shuffle(fellows);
-            fellows.addAll(order);
-            turns.await(content.digest(), fellows).ifPresent(order::addFirst);
-        }
-        return order;
-    }
-
-    private CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources) {
+    private CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
         if (before != null) {
             return before;
         }
-        var _ = CompletableFuture.runAsync(() -> pullFromAny(content, path, sources), workers)
+        var _ = CompletableFuture.runAsync(() -> pullFromAny(content, path, holders), workers)
                 .whenComplete((_, failure) -> {
                     underWay.remove(content.digest());
                     boolean _ = failure == null ? done.complete(null) : done.completeExceptionally(failure);
@@ -233,22 +222,16 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     private Map<Digest, Bytes> pullTogether(List<Content.File> contents) {
         Map<Digest, Bytes> found = new HashMap<>();
-        for (NodeId source : voters.get()) {
-            List<Digest> lacking = contents.stream()
-                    .map(Content.File::digest)
-                    .filter(digest -> !found.containsKey(digest))
+        for (NodeId source : sources.ranked(voters.get())) {
+            List<Content.File> lacking = contents.stream()
+                    .filter(one -> !found.containsKey(one.digest()))
                     .toList();
-            if (!source.equals(self) && !lacking.isEmpty()) {
-                try {
-                    Bytes answer = await(link.call(source, TOGETHER, some(lacking), CHUNK_TIMEOUT), CHUNK_TIMEOUT);
-                    for (ByteString content :
-                            Messages.decode(Wire.Together.parser(), answer).getContentsList()) {
-                        Bytes bytes = Messages.copy(content);
-                        found.put(Digest.of(bytes), bytes);
-                    }
-                } catch (IOException unreachable) {
-                    // Try the next peer.
+            try {
+                if (!lacking.isEmpty()) {
+                    pulls.pullTogether(source, lacking, found);
                 }
+            } catch (IOException unreachable) {
+                lines.to(source).wasSlow();
             }
         }
         return found;
@@ -263,34 +246,26 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 .build());
     }
 
-    /// The large contents that this node is receiving.
+    /// The large or slow contents that this node is receiving.
     public List<Receiving> receiving() {
         return List.copyOf(receiving.values());
     }
 
-    private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> sources) {
-        Semaphore memory = content.sizeBytes() > LARGE_BYTES ? largeChunks : chunks;
-        int window = Math.clamp(Math.ceilDiv(content.sizeBytes(), CHUNK_BYTES), 1, WINDOW_CHUNKS);
-        memory.acquireUninterruptibly(window);
+    /// The bytes that this node has fetched or has let peers fetch by calls, since its start.
+    public long movedBytes() {
+        return pulls.receivedBytes() + calls.sentBytes();
+    }
+
+    private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         try {
-            if (store.hasStagedDurably(content.digest())
-                    || (path.isPresent() && stageGrown(content, path.get(), sources))
-                    || stageOwn(content)) {
-                return;
-            }
-            IOException last = new IOException("no peer to fetch from");
-            for (NodeId source : inTurn(content, sources)) {
-                if (!source.equals(self)) {
-                    try {
-                        pullFrom(source, content, path);
-                        return;
-                    } catch (IOException failure) {
-                        // A later source may know that the content has holes.
-                        last = last instanceof LackOfRoom ? last : failure;
-                    }
+            try (Pulls.Permit _ = pulls.permit(content)) {
+                if (store.hasStagedDurably(content.digest())
+                        || (path.isPresent() && stageGrown(content, path.get(), sources.ranked(holders)))
+                        || stageOwn(content)) {
+                    return;
                 }
             }
-            throw last;
+            pullFromFirst(content, path, new ArrayDeque<>(sources.of(content, path, holders)));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (InterruptedException stopping) {
@@ -298,31 +273,83 @@ public final class Transfer implements PeerContents, AutoCloseable {
             throw new UncheckedIOException(new IOException("stopping", stopping));
         } finally {
             receiving.remove(content.digest());
-            memory.release(window);
         }
     }
 
+    /// Ends a pull, because another source is likely to be faster.
+    private static final class Overtaken extends IOException {
+        private final transient NodeId by;
+
+        private Overtaken(NodeId by) {
+            super(by + " is faster");
+            this.by = by;
+        }
+    }
+
+    private void pullFromFirst(Content.File content, Optional<RelativePath> path, Deque<NodeId> order)
+            throws IOException {
+        IOException last = new IOException("no peer to fetch from");
+        Set<NodeId> left = new HashSet<>();
+        while (!order.isEmpty()) {
+            NodeId source = order.removeFirst();
+            // Each source is left once at most, so the last one is kept.
+            Pulls.Hedge hedge = left.contains(source) ? Pulls.Hedge.NONE : isLate -> review(source, content, isLate);
+            try (Pulls.Permit _ = pulls.permit(content, source)) {
+                pullFrom(new Pull(source, content, path, hedge));
+                return;
+            } catch (Overtaken slow) {
+                left.add(source);
+                order.remove(slow.by);
+                order.addFirst(source);
+                order.addFirst(slow.by);
+            } catch (IOException failure) {
+                // A later source may know that the content has holes.
+                last = last instanceof LackOfRoom ? last : failure;
+            }
+        }
+        throw last;
+    }
+
+    private void review(NodeId source, Content.File content, boolean isLate) throws Overtaken {
+        Optional<NodeId> better = sources.betterThan(source, content, isLate);
+        if (better.isPresent()) {
+            Line line = lines.to(source);
+            if (!line.isFar() || line.contents().isStalled()) {
+                line.wasSlow();
+            }
+            throw new Overtaken(better.get());
+        }
+    }
+
+    /// One attempt to get a content from one source.
+    private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
+
     /// Fetches only the new end of a file that has grown.
-    private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> sources) throws IOException {
+    private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
             // The folder needs it whole: its file cannot be appended to.
             return false;
         }
         return store.stageGrown(content, path)
-                || sources.stream()
-                        .filter(source -> !source.equals(self))
+                || peers.stream()
                         .anyMatch(source -> store.growing()
                                 .stage(
                                         content,
                                         path,
-                                        (from, to, sink) ->
-                                                pull(content, source, from, to, at -> OwnParts.absent(at, to), sink)));
+                                        (from, to, sink) -> pulls.pull(
+                                                new Pulls.Stretch(source, content, from, to),
+                                                at -> OwnParts.absent(at, to),
+                                                sink,
+                                                Pulls.Hedge.NONE)));
     }
 
-    private void pullFrom(NodeId source, Content.File content, Optional<RelativePath> path) throws IOException {
+    private void pullFrom(Pull pull) throws IOException {
+        NodeId source = pull.source();
+        Content.File content = pull.content();
+        Optional<RelativePath> path = pull.path();
         try (Receiver resumed = store.resume(content, dataSize(content, source))) {
             if (resumed != null) {
-                complete(resumed, source, content, path, chunksOf(content));
+                complete(resumed, pull, chunksOf(content));
                 return;
             }
         } catch (Receiver.OtherContent damaged) {
@@ -331,13 +358,13 @@ public final class Transfer implements PeerContents, AutoCloseable {
         OpenContent before = path.isPresent() && content.sizeBytes() >= REUSED_BYTES_MIN ? before(path.get()) : null;
         if (before != null) {
             try (OwnParts own = new OwnParts(before, content.sizeBytes(), from -> cut(source, content, from))) {
-                stageFrom(source, content, path, own);
+                stageFrom(pull, own);
                 return;
             } catch (Receiver.OtherContent sameSums) {
                 // Two different parts had the same checksum: fetch the whole content.
             }
         }
-        stageFrom(source, content, path, chunksOf(content));
+        stageFrom(pull, chunksOf(content));
     }
 
     /// Asks a peer how much room a content needs. Older builds do not say.
@@ -361,22 +388,27 @@ public final class Transfer implements PeerContents, AutoCloseable {
         }
     }
 
-    private void stageFrom(NodeId source, Content.File content, Optional<RelativePath> path, Parts parts)
-            throws IOException {
-        try (Receiver receiver = store.receive(content, dataSize(content, source))) {
-            complete(receiver, source, content, path, parts);
+    private void stageFrom(Pull pull, Pulls.Parts parts) throws IOException {
+        try (Receiver receiver = store.receive(pull.content(), dataSize(pull.content(), pull.source()))) {
+            complete(receiver, pull, parts);
         }
     }
 
-    private void complete(
-            Receiver receiver, NodeId source, Content.File content, Optional<RelativePath> path, Parts parts)
-            throws IOException {
-        pull(content, source, receiver.received(), content.sizeBytes(), parts, bytes -> {
+    private void complete(Receiver receiver, Pull pull, Pulls.Parts parts) throws IOException {
+        Content.File content = pull.content();
+        long from = receiver.received();
+        long beganNanos = System.nanoTime();
+        OpenContent.Sink sink = bytes -> {
             parts.write(bytes, receiver);
-            if (content.sizeBytes() > LARGE_BYTES) {
-                receiving.put(content.digest(), new Receiving(content, path, receiver.received(), source));
+            long millis = 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            if (content.sizeBytes() > LARGE_BYTES || millis > 1000) {
+                long rate = 1000 * (receiver.received() - from) / millis;
+                receiving.put(
+                        content.digest(),
+                        new Receiving(content, pull.path(), receiver.received(), pull.source(), rate));
             }
-        });
+        };
+        pulls.pull(new Pulls.Stretch(pull.source(), content, from, content.sizeBytes()), parts, sink, pull.hedge());
         receiver.finish();
     }
 
@@ -385,8 +417,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 .setDigest(Messages.share(content.digest().bytes()))
                 .setOffset(from)
                 .build());
-        Wire.CutAnswer answer = Messages.decode(
-                Wire.CutAnswer.parser(), await(link.call(source, CUT, request, CHUNK_TIMEOUT), CHUNK_TIMEOUT));
+        Wire.CutAnswer answer =
+                Messages.decode(Wire.CutAnswer.parser(), await(link.call(source, CUT, request, SILENCE_MAX)));
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < answer.getLengthsCount(); i++) {
             int length = answer.getLengths(i);
@@ -419,75 +451,20 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// Fetches a content from a peer into the receiver. The caller finishes the receiver, which verifies the
     /// content.
     void pull(Content.File content, NodeId source, Receiver receiver) throws IOException {
-        pull(content, source, 0, content.sizeBytes(), chunksOf(content), receiver::write);
+        pulls.pull(
+                new Pulls.Stretch(source, content, 0, content.sizeBytes()),
+                chunksOf(content),
+                receiver::write,
+                Pulls.Hedge.NONE);
     }
 
-    /// Splits a content into the parts in which it is received. Parts without local bytes are fetched.
-    @FunctionalInterface
-    interface Parts {
-        OwnParts.Found next(long from);
-
-        default void write(ByteBuffer part, Receiver receiver) throws IOException {
-            receiver.write(part);
-        }
-    }
-
-    private static Parts chunksOf(Content.File content) {
+    private static Pulls.Parts chunksOf(Content.File content) {
         return from -> OwnParts.absent(from, content.sizeBytes());
     }
 
-    /// Fetches the bytes from `from` to before `to`.
-    private void pull(Content.File content, NodeId source, long from, long to, Parts parts, OpenContent.Sink sink)
-            throws IOException {
-        Deque<Carrier.Answer> window = new ArrayDeque<>();
-        long asked = from;
-        long received = from;
-        try (Carrier carrier = carrier(source, content, to - from)) {
-            while (received < to) {
-                while (window.size() < WINDOW_CHUNKS && asked < to) {
-                    OwnParts.Found part = parts.next(asked);
-                    Bytes own = part.own();
-                    window.addLast(own != null ? own::buffer : carrier.ask(asked, part.length()));
-                    asked += part.length();
-                }
-                ByteBuffer chunk = window.removeFirst().take();
-                if (!chunk.hasRemaining()) {
-                    throw new IOException("an empty chunk from " + source);
-                }
-                received += chunk.remaining();
-                sink.write(chunk);
-                letOthersRun();
-            }
-        }
-    }
-
-    /// Fast transfers may never block, and a virtual thread that does not block keeps other ones from running.
-    @SuppressWarnings("ThreadPriorityCheck")
-    private static void letOthersRun() {
-        Thread.yield();
-    }
-
-    private Carrier carrier(NodeId source, Content.File content, long bytes) {
-        Carrier byCalls = (offset, length) -> {
-            Bytes request = Messages.encode(Wire.Fetch.newBuilder()
-                    .setDigest(Messages.share(content.digest().bytes()))
-                    .setOffset(offset)
-                    .setLength(length)
-                    .build());
-            CompletableFuture<Bytes> answer = link.call(source, FETCH, request, CHUNK_TIMEOUT);
-            return () -> await(answer, CHUNK_TIMEOUT).buffer();
-        };
-        return bytes > LARGE_BYTES && takesStreams(source) ? streams.open(source, content.digest(), byCalls) : byCalls;
-    }
-
-    /// Older builds do not support streams.
-    private boolean takesStreams(NodeId source) {
-        try {
-            Bytes _ = await(link.call(source, STREAMS, Bytes.EMPTY, STAGE_TIMEOUT), STAGE_TIMEOUT);
-            return true;
-        } catch (IOException no) {
-            return false;
-        }
+    /// Waits until the call is answered, or its peer is silent.
+    static Bytes await(CompletableFuture<Bytes> answer) throws IOException {
+        return await(answer, Duration.ofMillis(Long.MAX_VALUE));
     }
 
     static Bytes await(CompletableFuture<Bytes> answer, Duration timeout) throws IOException {
@@ -505,7 +482,12 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     /// Answers a call whose method begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
-        return calls.serve(method, request);
+        return calls.serve(method, request, false);
+    }
+
+    /// The same for a far peer, whose fetches count towards the limit for sending.
+    public Bytes serveFar(String method, Bytes request) throws IOException {
+        return calls.serve(method, request, true);
     }
 
     /// Sends parts of a large content over a stream until the peer closes it.

@@ -46,13 +46,13 @@ class JoiningTest {
 
     @Test
     void clusterOfOneIsFoundedOnce() throws IOException, StartRefused {
-        try (Joining founding = new Joining(home(), HERE)) {
+        try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
         LocalStore own = LocalStore.open(home(), new DurableFiles());
         assertThat(own.member().self().store()).isEqualTo(own.id());
         assertThat(own.member().isJoiner()).isFalse();
-        assertThatThrownBy(() -> new Joining(home(), HERE))
+        assertThatThrownBy(() -> new Joining(home(), HERE, HERE))
                 .isInstanceOf(StartRefused.class)
                 .hasMessageContaining("lockstep node");
     }
@@ -60,13 +60,13 @@ class JoiningTest {
     @Test
     void nothingRemainsWithoutACluster() throws IOException, StartRefused {
         NodeHome deep = new NodeHome(home().node(), directory.resolve("folder"), directory.resolve(".lockstep/folder"));
-        try (Joining refused = new Joining(deep, HERE)) {
+        try (Joining refused = new Joining(deep, HERE, HERE)) {
             assertThat(deep.state().resolve("keys/node.p12")).exists();
             assertThat(refused.store().isKey()).isTrue();
         }
         assertThat(directory).isEmptyDirectory();
 
-        try (Joining _ = new Joining(deep, HERE)) {
+        try (Joining _ = new Joining(deep, HERE, HERE)) {
             Files.writeString(deep.folder().resolve("meanwhile"), "by somebody else");
         }
         assertThat(directory).isDirectoryNotContaining("glob:**/.lockstep");
@@ -76,7 +76,7 @@ class JoiningTest {
     /// The node could not start.
     @Test
     void foundedClusterIsTakenBack() throws IOException, StartRefused {
-        Joining founding = new Joining(home(), HERE);
+        Joining founding = new Joining(home(), HERE, HERE);
         try (founding) {
             founding.found();
         }
@@ -84,7 +84,7 @@ class JoiningTest {
         assertThat(directory).isEmptyDirectory();
 
         Path file = Files.writeString(Files.createDirectory(home().folder()).resolve("mine"), "of the user");
-        Joining again = new Joining(home(), HERE);
+        Joining again = new Joining(home(), HERE, HERE);
         try (again) {
             again.found();
         }
@@ -106,11 +106,11 @@ class JoiningTest {
 
     @Test
     void folderOfAnotherClusterIsNotTaken() throws IOException, StartRefused {
-        try (Joining founding = new Joining(home(), HERE)) {
+        try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
         NodeHome other = new NodeHome(home().node(), home().folder(), directory.resolve("other"));
-        assertThatThrownBy(() -> new Joining(other, HERE))
+        assertThatThrownBy(() -> new Joining(other, HERE, HERE))
                 .isInstanceOf(StartRefused.class)
                 .hasMessageContaining("belongs to cluster")
                 .hasMessageContaining(home().state().toString());
@@ -119,12 +119,12 @@ class JoiningTest {
     /// Whoever removes the state directory need not know that the folder has a marker.
     @Test
     void folderWhoseStateWasRemovedBeginsAnew() throws IOException, StartRefused {
-        try (Joining founding = new Joining(home(), HERE)) {
+        try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
         Files.move(home().state(), directory.resolve("removed"));
         NodeHome copied = new NodeHome(new NodeId("server2"), home().folder(), home().state());
-        try (Joining founding = new Joining(copied, HERE)) {
+        try (Joining founding = new Joining(copied, HERE, HERE)) {
             founding.found();
         }
         assertThat(FolderMarker.read(home().folder()).map(FolderMarker::node)).contains(copied.node());
@@ -134,7 +134,7 @@ class JoiningTest {
 
     @Test
     void nodeWithoutItsKeyDoesNotStart() throws IOException, StartRefused {
-        try (Joining founding = new Joining(home(), HERE)) {
+        try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
         Files.delete(home().state().resolve("keys/node.p12"));

@@ -22,6 +22,7 @@ final class Server {
     private final int number;
     private String address = "";
     private String logLevel = "INFO";
+    private boolean isFar;
     private @Nullable Process process;
 
     Server(Path parent, String namespace, int number) throws IOException {
@@ -52,6 +53,15 @@ final class Server {
         logLevel = "DEBUG";
     }
 
+    /// From its next start on, its node takes all others for far.
+    void beFar() {
+        isFar = true;
+    }
+
+    Path configuration() {
+        return home.resolve("lockstep.toml");
+    }
+
     /// Without port.
     String address() {
         return address;
@@ -73,7 +83,7 @@ final class Server {
     private List<String> inside(List<String> command) {
         List<String> whole = new ArrayList<>(List.of("ip", "netns", "exec", namespace, "unshare", "--uts"));
         whole.addAll(List.of("sh", "-c", "echo \"$0\" > /proc/sys/kernel/hostname; exec \"$@\"", toString()));
-        whole.addAll(List.of("env", "LOCKSTEP_CONFIG=" + home.resolve("lockstep.toml"), "MALLOC_ARENA_MAX=2"));
+        whole.addAll(List.of("env", "LOCKSTEP_CONFIG=" + configuration(), "MALLOC_ARENA_MAX=2"));
         whole.addAll(command);
         return whole;
     }
@@ -127,6 +137,9 @@ final class Server {
         ProcessBuilder builder = new ProcessBuilder(inside(Launch.program(List.of(arguments))));
         builder.environment().put("LC_ALL", "C.UTF-8");
         builder.environment().put("LOCKSTEP_LOG", logLevel);
+        if (isFar) {
+            builder.environment().put("JDK_JAVA_OPTIONS", "-Dlockstep.nearNanos=0");
+        }
         process = builder.directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.to(output().toFile()))

@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /// How what single nodes report becomes one transfer.
 final class LargeTransferTest {
+    private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
+
     private static MemberFacts member(String node, boolean isAnswering, Wire.NodeReport.Incoming... incoming) {
         Wire.NodeReport report =
                 Wire.NodeReport.newBuilder().addAllIncoming(List.of(incoming)).build();
         return new MemberFacts(
-                node, new Address("10.0.0.1", 8001), true, isAnswering, 0, report, MemberFacts.Speed.NONE, 0);
+                node, new Address("10.0.0.1", 8001), true, isAnswering, 0, report, MemberFacts.Speed.NONE, 0, USUAL);
     }
 
     private static Wire.NodeReport.Incoming incoming(String content, String path, long received) {
@@ -44,7 +46,10 @@ final class LargeTransferTest {
                                 "film.mov",
                                 100,
                                 "studio",
-                                List.of(new LargeTransfer.Share("web1", 10), new LargeTransfer.Share("web2", 20))),
-                        new LargeTransfer(null, 100, "studio", List.of(new LargeTransfer.Share("web1", 1))));
+                                List.of(
+                                        new LargeTransfer.Share("web1", 10, null, null),
+                                        new LargeTransfer.Share("web2", 20, null, null))),
+                        new LargeTransfer(
+                                null, 100, "studio", List.of(new LargeTransfer.Share("web1", 1, null, null))));
     }
 }

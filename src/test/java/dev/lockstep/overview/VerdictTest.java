@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /// Which sentence is told, and what it says.
 final class VerdictTest {
+    private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
+
     private static final long NOW = 1_773_829_447_000L;
     private static final long MINUTE = 60_000;
     private static final long COMMITTED = 184_220;
@@ -45,7 +47,7 @@ final class VerdictTest {
         Wire.NodeReport.Builder report = report();
         differing.accept(report);
         Address address = new Address("10.0.0." + (members.size() + 1), 8001);
-        members.add(new MemberFacts(node, address, true, true, NOW, report.build(), pace, 0));
+        members.add(new MemberFacts(node, address, true, true, NOW, report.build(), pace, 0, USUAL));
     }
 
     private void well(String... nodes) {
@@ -57,7 +59,7 @@ final class VerdictTest {
     private void silent(String node, long millis) {
         well(node);
         change(last -> new MemberFacts(
-                node, last.address(), last.votes(), false, NOW - millis, last.report(), last.pace(), 0));
+                node, last.address(), last.votes(), false, NOW - millis, last.report(), last.pace(), 0, USUAL));
     }
 
     private void change(UnaryOperator<MemberFacts> change) {
@@ -77,6 +79,43 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("All 3 nodes hold the same folder.");
         assertThat(verdict.also()).containsExactly("1 of 2 readers answers; the others catch up when they are back.");
         assertThat(MemberCondition.of(members.get(3), facts()).why()).isEqualTo("in step");
+    }
+
+    private void moves(MemberFacts.Motion motion) {
+        change(last ->
+                new MemberFacts(last.node(), last.address(), true, true, NOW, last.report(), last.pace(), 0, motion));
+    }
+
+    @Test
+    void slowMemberIsNoAlarm() {
+        well("office1", "office2", "branch");
+        moves(new MemberFacts.Motion(true, 0));
+
+        assertThat(verdict().tone()).isEqualTo("ok");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes take part; branch answers late.");
+        assertThat(MemberCondition.of(members.getLast(), facts()).why()).isEqualTo("slow");
+    }
+
+    @Test
+    void changesThatWaitWhileNoByteMovesAreAFinding() {
+        well("office1", "office2");
+        member(
+                "branch",
+                Speed.NONE,
+                report -> report.setAppliedIndex(COMMITTED).setPending(1).setIsCallingInVain(true));
+        moves(new MemberFacts.Motion(false, 3 * MINUTE));
+
+        assertThat(verdict().kind()).isEqualTo("stalled");
+        assertThat(verdict().title()).isEqualTo("Changes wait on branch: no byte has moved for 3 minutes.");
+    }
+
+    @Test
+    void fileThatWaitsForItsWriterIsNoFinding() {
+        well("office1", "office2");
+        member("branch", Speed.NONE, report -> report.setAppliedIndex(COMMITTED).setToPlace(1));
+        moves(new MemberFacts.Motion(false, 3 * MINUTE));
+
+        assertThat(verdict().tone()).isEqualTo("ok");
     }
 
     @Test
@@ -130,12 +169,21 @@ final class VerdictTest {
                 NOW - random.nextInt(100_000),
                 report.build(),
                 new Speed(random.nextInt(2), random.nextInt(2)),
-                random.nextInt(10_000)));
+                random.nextInt(10_000),
+                USUAL));
     }
 
     private static MemberFacts withoutVote(MemberFacts one) {
         return new MemberFacts(
-                one.node(), one.address(), false, one.isAnswering(), one.heardMillis(), one.report(), one.pace(), 0);
+                one.node(),
+                one.address(),
+                false,
+                one.isAnswering(),
+                one.heardMillis(),
+                one.report(),
+                one.pace(),
+                0,
+                USUAL);
     }
 
     private ClusterFacts facts() {
@@ -310,7 +358,8 @@ final class VerdictTest {
                 NOW,
                 last.report().toBuilder().setFreeBytes(30_000_000).build(),
                 last.pace(),
-                0));
+                0,
+                USUAL));
         assertThat(verdict().kind()).isEqualTo("well");
     }
 
@@ -422,14 +471,14 @@ final class VerdictTest {
         }
         well("studio");
         assertThat(verdict().title()).isEqualTo("All 3 nodes hold the same folder.");
-        change(last ->
-                new MemberFacts("studio", last.address(), true, true, NOW - 2_000, last.report(), last.pace(), 0));
+        change(last -> new MemberFacts(
+                "studio", last.address(), true, true, NOW - 2_000, last.report(), last.pace(), 0, USUAL));
         assertThat(verdict().title()).isEqualTo("All 3 nodes take part; studio answers late.");
     }
 
     private void busyFor(long millis) {
-        change(last ->
-                new MemberFacts(last.node(), last.address(), true, true, NOW, last.report(), last.pace(), millis));
+        change(last -> new MemberFacts(
+                last.node(), last.address(), true, true, NOW, last.report(), last.pace(), millis, USUAL));
     }
 
     @Test
@@ -474,8 +523,8 @@ final class VerdictTest {
         silent("build", 3 * MINUTE);
         assertThat(verdict().kind()).isEqualTo("down");
         assertThat(verdict().also()).containsExactly("The disk of web2 is full.");
-        change(last ->
-                new MemberFacts("build", last.address(), true, false, NOW - 2000, last.report(), last.pace(), 0));
+        change(last -> new MemberFacts(
+                "build", last.address(), true, false, NOW - 2000, last.report(), last.pace(), 0, USUAL));
         assertThat(verdict().kind()).isEqualTo("full");
         assertThat(verdict().also()).containsExactly("build has not answered for 2 seconds.");
     }
@@ -517,8 +566,8 @@ final class VerdictTest {
     void fewKnownChangesDoNotHideUnreadDirectories() {
         well("web1", "web2");
         member("web3", Speed.NONE, report -> report.setPending(17).setIsFindingMore(true));
-        change(last ->
-                new MemberFacts(last.node(), last.address(), true, true, NOW, last.report(), last.pace(), 4_000));
+        change(last -> new MemberFacts(
+                last.node(), last.address(), true, true, NOW, last.report(), last.pace(), 4_000, USUAL));
 
         Verdict verdict = Verdict.of(facts());
 

@@ -73,6 +73,11 @@ record Setting(
                 false);
     }
 
+    /// Whether every second machine is in another office, far from the rest.
+    boolean hasTwoSites() {
+        return seed % 4 == 3;
+    }
+
     Setting withWitness() {
         return new Setting(
                 seed,

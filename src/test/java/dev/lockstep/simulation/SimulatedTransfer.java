@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -39,11 +40,10 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         this.simulation = simulation;
         NodeId self = process.machine().member().node();
         Supplier<List<NodeId>> voters = () -> nodes(process.members().voters());
+        Lines lines = simulation.linesOf(self);
         this.transfer = new Transfer(
                 self,
-                voters,
-                () -> process.members().witness().map(Member::node),
-                this,
+                new Transfer.Reach(voters, () -> process.members().witness().map(Member::node), this, lines),
                 Optional.empty(),
                 store,
                 new Transfer.Threads(this::work, task -> process.later(PAUSE, task), () -> {}));

@@ -5,6 +5,7 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.cluster.JoinTerms.Duty;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -101,6 +102,16 @@ final class Simulation {
     private static Member member(int number) {
         return new Member(
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
+    }
+
+    /// The lines of a process that has just started.
+    Lines linesOf(NodeId self) {
+        Lines lines = new Lines(time::nowNanos);
+        for (int number = 1; setting.hasTwoSites() && number < 10; number++) {
+            boolean isNear = (number + self.value().charAt(self.value().length() - 1)) % 2 == 0;
+            lines.to(member(number).node()).measured(Duration.ofMillis(isNear ? 1 : 30));
+        }
+        return lines;
     }
 
     /// A new machine, whose node is not started yet.

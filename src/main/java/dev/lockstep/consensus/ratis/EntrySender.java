@@ -1,13 +1,18 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.line.Line;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +22,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While entries are under way, only the regular heartbeats are sent besides them, because Ratis adds no commit
 /// index to a message that overtakes entries.
+///
+/// A far follower gets entries compressed, and only as many at a time as the window of its line allows.
 final class EntrySender extends GrpcLogAppender {
     /// Longer than it takes to note a confirmation that has just arrived.
     private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
     private final long term;
+    private final Line line;
+    private final UnconfirmedEntries unconfirmed;
+    private final SenderDeadlines deadlines;
     private volatile long sentCommitIndex = -1;
     private long entriesSentNanos = System.nanoTime();
 
-    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, Line line) {
         super(server, leader, follower);
+        this.line = line;
+        this.unconfirmed = new UnconfirmedEntries(line.entries());
+        this.deadlines = new SenderDeadlines(this, line);
         this.term = server.getInfo().getCurrentTerm();
     }
 
@@ -41,9 +54,37 @@ final class EntrySender extends GrpcLogAppender {
         return signal;
     }
 
+    @Override
+    public void run() throws IOException {
+        try {
+            super.run();
+        } finally {
+            unconfirmed.clear();
+        }
+    }
+
+    @Override
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        SnapshotInfo snapshot = super.shouldInstallSnapshot();
+        if (snapshot != null) {
+            deadlines.allowSnapshot();
+        }
+        return snapshot;
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        return isWindowFull() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+    }
+
+    private boolean isWindowFull() {
+        return line.isFar() && hasPendingDataRequests() && !line.entries().hasRoom();
+    }
+
     /// Ratis also calls this after each answer of any follower.
     @Override
     public void notifyLogAppender() {
+        unconfirmed.confirmed(getFollower().getMatchIndex());
         if (hasSomethingToSend()) {
             signal.signal();
         }
@@ -58,23 +99,57 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
-    /// @param mustWait whether entries must wait because too many are under way
+    /// @param areTooMany whether entries must wait because too many requests are under way
     /// @return null if there is nothing to send
     @Override
-    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean mustWait)
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean areTooMany)
             throws RaftLogIOException {
         repeatIfUnconfirmed();
+        unconfirmed.confirmed(getFollower().getMatchIndex());
+        if (!hasPendingDataRequests()) {
+            unconfirmed.clear();
+        }
+        boolean mustWait = areTooMany || isWindowFull();
         boolean hasEntries = hasAppendEntries();
         boolean isNeeded = hasEntries
                 ? !mustWait || getHeartbeatWaitTimeMs() <= 0
                 : shouldSendAppendEntries() || hasUnsentCommit();
         AppendEntriesRequestProto request =
                 isNeeded ? super.newAppendEntriesRequest(callId, mustWait || !hasEntries) : null;
-        if (request != null) {
-            sentCommitIndex = request.getLeaderCommit();
-            entriesSentNanos = request.getEntriesCount() > 0 ? System.nanoTime() : entriesSentNanos;
+        if (request == null) {
+            return null;
         }
+        if (request.getEntriesCount() > 0) {
+            return withEntries(line.isFar() ? shortened(request) : request);
+        }
+        sentCommitIndex = request.getLeaderCommit();
+        deadlines.allowEntries(0);
         return request;
+    }
+
+    private AppendEntriesRequestProto withEntries(AppendEntriesRequestProto request) {
+        sentCommitIndex = request.getLeaderCommit();
+        entriesSentNanos = System.nanoTime();
+        deadlines.allowEntries(
+                unconfirmed.add(request.getEntriesList().getLast().getIndex(), request.getSerializedSize()));
+        return line.isFar() && line.takesCompressed() ? CompressedEntries.compress(request) : request;
+    }
+
+    /// With the entries that make a third of the window, so that the requests that Ratis allows can fill it.
+    private AppendEntriesRequestProto shortened(AppendEntriesRequestProto request) {
+        List<LogEntryProto> entries = request.getEntriesList();
+        int count = 0;
+        for (long left = line.entries().bytes() / 3; left > 0 && count < entries.size(); count++) {
+            left -= entries.get(count).getSerializedSize();
+        }
+        return count == entries.size()
+                ? request
+                : getLeaderState()
+                        .newAppendEntriesRequestProto(
+                                getFollower(),
+                                entries.subList(0, count),
+                                request.hasPreviousLog() ? TermIndex.valueOf(request.getPreviousLog()) : null,
+                                request.getServerRequest().getCallId());
     }
 
     /// If a connection ends with the confirmation of the last entries, Ratis 3.3.0 waits for that of the next one:

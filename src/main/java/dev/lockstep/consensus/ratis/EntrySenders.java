@@ -1,5 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.line.Line;
+import dev.lockstep.line.Lines;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,6 +13,16 @@ import org.apache.ratis.server.RaftServer;
 /// leading. Thread-safe.
 final class EntrySenders {
     private final Collection<EntrySender> senders = new ConcurrentLinkedQueue<>();
+
+    private final Lines lines;
+
+    EntrySenders(Lines lines) {
+        this.lines = lines;
+    }
+
+    Line lineTo(RaftPeerId follower) {
+        return lines.to(RaftMembers.node(follower));
+    }
 
     /// @param sender not started yet
     void add(EntrySender sender) {

@@ -3,6 +3,11 @@ package dev.lockstep.consensus.ratis;
 import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.NodeKey;
 import dev.lockstep.consensus.PeerCalls;
+import dev.lockstep.consensus.PeerCalls.Caller;
+import dev.lockstep.consensus.PeerCalls.Refused;
+import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.line.Line;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -24,16 +29,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -43,7 +46,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +57,9 @@ public final class PeerPort implements PeerCalls {
     static final String SERVICE = "lockstep.Peer";
     /// Prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
-    private static final MethodDescriptor<byte[], byte[]> CALL = MethodDescriptor.<byte[], byte[]>newBuilder()
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName(SERVICE + "/Call")
-            .setRequestMarshaller(new Frame())
-            .setResponseMarshaller(new Frame())
-            .build();
+    private static final MethodDescriptor<byte[], byte[]> CALL = method("Call");
+    /// The same with request and answer as [Compression] makes them. Older builds lack it.
+    private static final MethodDescriptor<byte[], byte[]> COMPRESSED_CALL = method("CompressedCall");
 
     /// Keeps gRPC from printing a greeting to standard error. Held in a field, because a logger without
     /// references may be collected and lose its level.
@@ -77,20 +76,27 @@ public final class PeerPort implements PeerCalls {
     private final PeerStreams streams;
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-call-", 0).factory());
-    private final Map<String, Line> lines = new ConcurrentHashMap<>();
+    private final Lines lines;
+    private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private @Nullable Server server;
 
-    /// @param self its address is the one to listen on; the port is not 0
-    /// @param key  proves the identity of this node; null in a cluster without keys, which runs on this machine
+    /// @param listen the address to listen on; the port is not 0
+    /// @param key    proves the identity of this node; null in a cluster without keys, which runs on this machine
     ///     alone
-    /// @param book the addresses of members that have a key
-    public PeerPort(Member self, @Nullable NodeKey key, AddressBook book) {
-        this(self, PeerBuild.own(self.node()), key, book);
+    /// @param book   the addresses of members that have a key
+    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, Lines lines) {
+        this(self, listen, PeerBuild.own(self.node()), key, book, lines);
     }
 
-    PeerPort(Member self, PeerBuild build, @Nullable NodeKey key, AddressBook book) {
-        this.address = self.address();
+    /// Listens on the address of `self`, and takes all peers for near.
+    PeerPort(Member self, @Nullable NodeKey key, AddressBook book) {
+        this(self, self.address(), key, book, new Lines(System::nanoTime));
+    }
+
+    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, Lines lines) {
+        this.address = listen;
+        this.lines = lines;
         this.book = book;
         this.gate = new Gate(self, build, key != null);
         this.tls = key == null ? null : PeerTls.of(key, gate);
@@ -98,6 +104,24 @@ public final class PeerPort implements PeerCalls {
         if (key != null) {
             MemberUri.resolveBy(book);
         }
+    }
+
+    private static MethodDescriptor<byte[], byte[]> method(String name) {
+        return MethodDescriptor.<byte[], byte[]>newBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(SERVICE + "/" + name)
+                .setRequestMarshaller(new Frame())
+                .setResponseMarshaller(new Frame())
+                .build();
+    }
+
+    /// The address on which this port listens.
+    Address address() {
+        return address;
+    }
+
+    Lines lines() {
+        return lines;
     }
 
     /// Sets the stores that may call. Before the first call of this, only calls that begin with [#OPEN] are
@@ -172,19 +196,32 @@ public final class PeerPort implements PeerCalls {
                 .flowControlWindow(MESSAGE_BYTES_MAX)
                 .intercept(gate)
                 .addService(ServerServiceDefinition.builder(SERVICE)
-                        .addMethod(CALL, ServerCalls.asyncUnaryCall(this::answer))
+                        .addMethod(
+                                CALL, ServerCalls.asyncUnaryCall((frame, observer) -> answer(frame, false, observer)))
+                        .addMethod(
+                                COMPRESSED_CALL,
+                                ServerCalls.asyncUnaryCall((frame, observer) -> answer(frame, true, observer)))
                         .build());
     }
 
-    private void answer(byte[] frame, StreamObserver<byte[]> observer) {
+    private void answer(byte[] frame, boolean isCompressed, StreamObserver<byte[]> observer) {
         Caller caller = Gate.caller();
         answering.execute(() -> {
             try {
-                Wire.Call call = Messages.decode(Wire.Call.parser(), Bytes.wrap(frame));
+                if (isCompressed) {
+                    // Before any bytes of a stranger reach native code.
+                    gate.requireAllowed(caller, "a compressed call");
+                    if (!Compression.isAvailable()) {
+                        observer.onError(Status.UNIMPLEMENTED.asRuntimeException());
+                        return;
+                    }
+                }
+                byte[] plain = isCompressed ? Compression.expand(frame, FRAME_BYTES_MAX) : frame;
+                Wire.Call call = Messages.decode(Wire.Call.parser(), Bytes.wrap(plain));
                 String method = call.getMethod();
                 gate.requireAllowed(caller, method);
                 Bytes answer = service(method).serve(caller, method, Messages.copy(call.getRequest()));
-                observer.onNext(answer.unsafeArray());
+                observer.onNext(isCompressed ? Compression.compress(answer.unsafeArray()) : answer.unsafeArray());
                 observer.onCompleted();
             } catch (IOException | RuntimeException | Error failed) {
                 String reason = String.valueOf(failed.getMessage());
@@ -206,71 +243,93 @@ public final class PeerPort implements PeerCalls {
 
     @Override
     public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
-        byte[] frame = Wire.Call.newBuilder()
-                .setMethod(method)
-                .setRequest(Messages.share(request))
-                .build()
-                .toByteArray();
-        CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        if (method.startsWith(RatisConsensus.PREFIX)) {
-            // The log's answers are short, and their receivers only pass them on, so they need no other thread.
-            options = options.withExecutor(Runnable::run);
-        }
-        Line line = line(peer);
-        int connection = line.connection.get();
-        ClientCalls.asyncUnaryCall(line.channel.newCall(CALL, options), frame, new StreamObserver<byte[]>() {
-            @Override
-            public void onNext(byte[] value) {
-                answer.complete(Bytes.wrap(value));
-            }
+        return plainCall(peer, method, request, new PeerChannel.Deadline(timeout, false));
+    }
 
-            @Override
-            public void onError(Throwable failure) {
-                Status status = Status.fromThrowable(failure);
-                String message = peer.address() + ": " + reason(status);
-                // An error that the peer reports has no cause here, even if the peer could not reach a third
-                // node.
-                boolean isUnreachable = status.getCause() != null;
-                if (isUnreachable || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                    line.renew(connection);
-                }
-                answer.completeExceptionally(
-                        isUnreachable && message.endsWith("refused")
-                                ? new Ended(message, failure)
-                                : new IOException(message, failure));
-            }
-
-            @Override
-            public void onCompleted() {
-                if (!answer.isDone()) {
-                    answer.completeExceptionally(new IOException(peer.address() + ": no answer"));
-                }
+    @Override
+    public CompletableFuture<Bytes> carry(Member peer, String method, Bytes request, Duration silenceMax) {
+        CompletableFuture<Bytes> answer = overLine(peer, method, request, silenceMax);
+        var _ = answer.whenComplete((_, failure) -> {
+            if (failure instanceof Silent && !method.equals(GREETING)) {
+                lines.callWasLost();
             }
         });
         return answer;
     }
 
-    private static String reason(Status status) {
-        if (status.getCause() != null) {
-            // The connection failed, and the description says only that.
-            return Causes.text(status.getCause());
+    private CompletableFuture<Bytes> overLine(Member peer, String method, Bytes request, Duration silenceMax) {
+        Target target = Target.of(peer);
+        Line line = lines.to(peer.node());
+        PeerChannel channel = channel(target);
+        channel.runsOver(line);
+        PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);
+        // A greeting finds out whether the peer has been upgraded.
+        if (!line.isFar() || !(line.takesCompressed() || method.equals(GREETING)) || !Compression.isAvailable()) {
+            return plainCall(target, method, request, deadline);
         }
-        String told = status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "no answer in time" : status.getDescription();
-        return told == null ? status.getCode().name() : told;
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        var _ = channel.call(
+                        peer.address(), COMPRESSED_CALL, Compression.compress(frame(method, request)), deadline, false)
+                .whenComplete((compressed, failure) -> {
+                    if (failure instanceof PeerChannel.UnknownMethod) {
+                        line.setTakesCompressed(false);
+                        relay(plainCall(target, method, request, deadline), answer, Function.identity());
+                    } else if (failure != null) {
+                        answer.completeExceptionally(failure);
+                    } else {
+                        line.setTakesCompressed(true);
+                        expand(compressed, answer);
+                    }
+                });
+        return answer;
     }
 
-    private Line line(Target peer) {
-        return lines.computeIfAbsent(MemberUri.of(peer), uri -> {
+    private static void expand(byte[] compressed, CompletableFuture<Bytes> answer) {
+        try {
+            answer.complete(Bytes.wrap(Compression.expand(compressed, FRAME_BYTES_MAX)));
+        } catch (IOException malformed) {
+            answer.completeExceptionally(malformed);
+        }
+    }
+
+    private CompletableFuture<Bytes> plainCall(
+            Target peer, String method, Bytes request, PeerChannel.Deadline deadline) {
+        // The log's answers are short, and their receivers only pass them on, so they need no other thread.
+        boolean isDirect = method.startsWith(RatisConsensus.PREFIX);
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        relay(
+                channel(peer).call(peer.address(), CALL, frame(method, request), deadline, isDirect),
+                answer,
+                Bytes::wrap);
+        return answer;
+    }
+
+    /// Unlike `thenApply`, passes a failure on without wrapping it.
+    private static <T> void relay(CompletableFuture<T> from, CompletableFuture<Bytes> to, Function<T, Bytes> convert) {
+        var _ = from.whenComplete((value, failure) -> {
+            boolean _ = failure == null ? to.complete(convert.apply(value)) : to.completeExceptionally(failure);
+        });
+    }
+
+    private static byte[] frame(String method, Bytes request) {
+        return Wire.Call.newBuilder()
+                .setMethod(method)
+                .setRequest(Messages.share(request))
+                .build()
+                .toByteArray();
+    }
+
+    private PeerChannel channel(Target peer) {
+        return channels.computeIfAbsent(MemberUri.of(peer), uri -> {
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(uri)
                     .proxyDetector(_ -> null)
                     .maxInboundMessageSize(FRAME_BYTES_MAX)
                     .flowControlWindow(MESSAGE_BYTES_MAX)
                     .intercept(gate.meantFor(peer));
             if (tls == null) {
-                return new Line(builder.usePlaintext().build());
+                return new PeerChannel(builder.usePlaintext().build());
             }
-            return new Line(
+            return new PeerChannel(
                     builder.sslContext(GrpcUtil.buildSslContextForClient(tls)).build());
         });
     }
@@ -278,29 +337,9 @@ public final class PeerPort implements PeerCalls {
     @Override
     public void close() {
         handOver();
-        lines.values().forEach(line -> line.channel.shutdownNow());
+        channels.values().forEach(PeerChannel::close);
         answering.shutdownNow();
         streams.close();
-    }
-
-    /// The connections to one peer, one after the other. A peer may be reachable again at any moment, but gRPC
-    /// waits up to two minutes before it connects again, and keeps a dead connection for longer. So after a call
-    /// without an answer, new calls use a new connection. Calls under way may still complete, for example on a
-    /// slow line.
-    private static final class Line {
-        private final ManagedChannel channel;
-        private final AtomicInteger connection = new AtomicInteger();
-
-        private Line(ManagedChannel channel) {
-            this.channel = channel;
-        }
-
-        /// Lets the next call open a new connection, unless another call has already done so.
-        private void renew(int used) {
-            if (connection.compareAndSet(used, used + 1)) {
-                channel.enterIdle();
-            }
-        }
     }
 
     /// Starts the calls of this port on the network thread, because they continue on threads of their own. The

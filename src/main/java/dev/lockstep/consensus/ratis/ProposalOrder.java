@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class ProposalOrder {
     /// Streams that a leader remembers. Proposals of a forgotten stream fail, and the node starts a new one.
     private static final int STREAMS_MAX = 256;
-    /// How long the leader waits for a preceding proposal; shorter than the node waits for the answer.
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /// How long the leader waits for a preceding proposal, which a smaller one may overtake on a thin line.
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /// Used by the node that proposes.
     private @Nullable Member leader;

@@ -9,10 +9,12 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.RemovedFromCluster;
 import dev.lockstep.consensus.ReplicatedState;
 import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.LostStore;
 import dev.lockstep.model.Member;
+import dev.lockstep.model.NodeId;
 import dev.lockstep.periodic.Periodic;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -25,12 +27,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -64,19 +64,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The ordered log, implemented with Apache Ratis. The leader writes its own proposals directly into the log; other
-/// nodes send theirs to the leader in one call, on the same port.
+/// The ordered log, implemented with Apache Ratis.
 public final class RatisConsensus implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RatisConsensus.class);
     static final String PREFIX = "raft.";
-    private static final String PROPOSE = PREFIX + "offer";
+
     private static final String READ = PREFIX + "read";
     private static final String TERM = PREFIX + "term";
     private static final String MEMBERS = PREFIX + "members";
     private static final String TRANSFER = PREFIX + "transfer";
     private static final int PROPOSALS_MAX = 512;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(2500);
     private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(30);
     /// A healthy peer sends messages to the log several times a second.
@@ -88,7 +87,7 @@ public final class RatisConsensus implements Consensus {
     private final CatalogStateMachine machine;
     final RaftServer.Division division;
     private final LeadershipProof leadership;
-    private final Succession succession;
+
     private final RaftGroupId group;
     private final MemberChanges changes;
     private final ConfirmedEntries confirmed;
@@ -96,8 +95,7 @@ public final class RatisConsensus implements Consensus {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ProposalOrder order = new ProposalOrder();
-    /// Proposals that the leader has not answered yet.
-    private final Map<Long, CompletableFuture<Bytes>> forwarded = new ConcurrentHashMap<>();
+    private final OwnProposals own;
 
     private final Periodic eachSecond;
     private final Semaphore proposals = new Semaphore(PROPOSALS_MAX);
@@ -127,10 +125,8 @@ public final class RatisConsensus implements Consensus {
         this.changes = new MemberChanges(server, division, senders, timer, client, calls, () -> {
             var _ = write(LogFrame.nothing());
         });
-        this.succession = new Succession(server, division, timer);
-        // A leader that has fallen silent answers no more, and the next one can take these proposals at once.
-        machine.onNewLeader(() ->
-                forwarded.values().forEach(call -> call.completeExceptionally(new IOException("another node leads"))));
+        this.own = new OwnProposals(port, order, new Succession(server, division, timer));
+        machine.onNewLeader(own::leaderHasChanged);
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
         ElectionPace pace = new ElectionPace(server, division);
         Periodic.Task upkeep = () -> {
@@ -180,7 +176,7 @@ public final class RatisConsensus implements Consensus {
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, tls);
         }
-        EntrySenders senders = new EntrySenders();
+        EntrySenders senders = new EntrySenders(port.lines());
         LostEntries lost = new LostEntries(System::nanoTime);
         ConfirmedEntries confirmed = new ConfirmedEntries(config.self(), port, senders, LogEnds.read(home), lost);
         GrpcWithOwnSenders.hand(confirmed, senders, parameters);
@@ -189,7 +185,7 @@ public final class RatisConsensus implements Consensus {
         boolean isOlder = confirmed.isLogOlder(kept.known(), () -> end).join();
         CatalogStateMachine machine = new CatalogStateMachine(
                 state, kept, new SnapshotPace(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN));
-        RaftProperties properties = RatisSettings.of(config);
+        RaftProperties properties = RatisSettings.of(config, port.address());
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftMembers.peerId(config.self()))
                 .setGroup(RaftGroup.valueOf(groupId, peers))
@@ -200,7 +196,7 @@ public final class RatisConsensus implements Consensus {
                 .build();
         lost.holdBack(server.getDivision(groupId));
         port.handOver();
-        startLog(config, server, machine);
+        startLog(config, port.address(), server, machine);
         requireUnbroken(config, server, machine, state.appliedIndex());
         RatisConsensus consensus =
                 new RatisConsensus(config, port, server, machine, groupId, senders, confirmed, isOlder);
@@ -217,7 +213,7 @@ public final class RatisConsensus implements Consensus {
         return new MembersFile(directory.resolve(group.toString())).keepOnly(survivor);
     }
 
-    private static void startLog(RatisConfig config, RaftServer server, CatalogStateMachine machine)
+    private static void startLog(RatisConfig config, Address listen, RaftServer server, CatalogStateMachine machine)
             throws IOException {
         String damaged = "the log in " + config.directory() + " is damaged or incomplete: this store cannot go on; on a"
                 + " living node: lockstep members replace " + config.self().node();
@@ -226,8 +222,7 @@ public final class RatisConsensus implements Consensus {
         } catch (IOException | RuntimeException failed) {
             if (Causes.root(failed) instanceof BindException) {
                 throw new IOException(
-                        "cannot listen on " + config.self().address() + ": another program has just taken the port",
-                        failed);
+                        "cannot listen on " + listen + ": another program has just taken the port", failed);
             }
             throw new LostStore(damaged + " (" + Causes.root(failed).getMessage() + ")", failed);
         }
@@ -284,28 +279,23 @@ public final class RatisConsensus implements Consensus {
 
     private CompletableFuture<Long> proposeAtLeader(Bytes command) {
         if (division.getInfo().isLeader()) {
-            // A node that stops leading may never answer.
-            return enter(command).orTimeout(LOCAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return own.await(command, enter(command));
         }
         if (!isAdmissible(command)) {
             return failed("not a command");
         }
         Member leader = leader();
-        if (leader == null) {
-            return failed("no leader is known");
-        }
-        ProposalOrder.Numbered proposal = order.number(leader, command);
-        CompletableFuture<Bytes> call = port.call(Target.of(leader), PROPOSE, proposal.frame(), CALL_TIMEOUT);
-        long number = calls.incrementAndGet();
-        forwarded.put(number, call);
-        return call.whenComplete((answer, failure) -> {
-                    var _ = forwarded.remove(number);
-                    if (failure != null) {
-                        order.failed(proposal);
-                        succession.failed(RaftMembers.peerId(leader), failure);
-                    }
-                })
-                .thenApply(answer -> answer.buffer().getLong());
+        return leader == null ? failed("no leader is known") : own.forward(leader, command);
+    }
+
+    @Override
+    public int fittingBytes() {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        List<NodeId> voters =
+                peers().stream().map(peer -> RaftMembers.node(peer.getId())).toList();
+        return leader == null
+                ? Limits.PROPOSAL_CONTENT_BYTES_MAX
+                : own.fittingBytes(config.self().node(), RaftMembers.node(leader), voters);
     }
 
     @Override
@@ -394,7 +384,7 @@ public final class RatisConsensus implements Consensus {
         }
         try {
             CompletableFuture<Long> answer = switch (method) {
-                case PROPOSE -> order.inTurn(request, this::enter);
+                case OwnProposals.PROPOSE -> order.inTurn(request, this::enter);
                 case READ -> read();
                 case MEMBERS -> changes.change(MemberCodec.change(request));
                 case TRANSFER ->
@@ -422,10 +412,13 @@ public final class RatisConsensus implements Consensus {
     }
 
     /// The peers from which this node should receive messages and does not. A leader expects them from its
-    /// followers; without a leader, every peer is asked.
+    /// followers and learners; without a leader, every peer is asked.
     private Set<RaftPeer> unheard() {
         DivisionInfo info = division.getInfo();
         Set<RaftPeer> unheard = new HashSet<>(info.isLeader() || info.getLeaderId() == null ? peers() : List.of());
+        if (info.isLeader()) {
+            unheard.addAll(division.getRaftConf().getAllPeers(RaftPeerRole.LISTENER));
+        }
         unheard.removeIf(peer -> peer.getId().equals(server.getId())
                 || (info.isLeader() && changes.silentMillis(peer.getId()).orElse(0) < UNHEARD_MILLIS));
         return unheard;

@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.model.Address;
 import dev.lockstep.model.Limits;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,11 +14,13 @@ import org.apache.ratis.util.TimeDuration;
 
 /// The settings of Ratis, with reasons.
 final class RatisSettings {
+    static final int SNAPSHOT_PART_BYTES = 256 << 10;
+
     private RatisSettings() {}
 
-    static RaftProperties of(RatisConfig config) {
+    static RaftProperties of(RatisConfig config, Address listen) {
         RaftProperties properties = new RaftProperties();
-        network(properties, config);
+        network(properties, listen);
         elections(properties, config);
         log(properties, config);
         snapshots(properties);
@@ -25,10 +28,10 @@ final class RatisSettings {
         return properties;
     }
 
-    private static void network(RaftProperties properties, RatisConfig config) {
+    private static void network(RaftProperties properties, Address listen) {
         RaftConfigKeys.Rpc.setType(properties, new GrpcWithOwnSenders());
-        GrpcConfigKeys.Server.setHost(properties, config.self().address().host());
-        GrpcConfigKeys.Server.setPort(properties, config.self().address().port());
+        GrpcConfigKeys.Server.setHost(properties, listen.host());
+        GrpcConfigKeys.Server.setPort(properties, listen.port());
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
         // Limits the entries that a returning node receives before it has applied any of them, see StoredEntries.
@@ -96,7 +99,7 @@ final class RatisSettings {
         // By default a part is larger than a message may be, which ends the leader. Eight parts are under way at
         // once. While none is answered, the leader sends nothing else to that node for eight times the request
         // timeout.
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("256KB"));
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART_BYTES));
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(750));
         // Compacts the log even if a node is dead; that node gets a snapshot when it is back.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);

@@ -61,7 +61,8 @@ final class StoredEntries {
                 RaftServer.class.getClassLoader(),
                 new Class<?>[] {RaftServer.class},
                 (_, method, arguments) -> switch (method.getName()) {
-                    case "appendEntriesAsync" -> entries.append((AppendEntriesRequestProto) arguments[0]);
+                    case "appendEntriesAsync" ->
+                        entries.append(CompressedEntries.expand((AppendEntriesRequestProto) arguments[0], server));
                     case "requestVote" -> entries.vote((RequestVoteRequestProto) arguments[0]);
                     default -> entries.call(method, arguments);
                 });

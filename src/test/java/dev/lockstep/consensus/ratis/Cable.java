@@ -1,5 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.line.Lines;
+import dev.lockstep.line.RateLimit;
 import dev.lockstep.model.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +11,8 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /// The only way to one node. When it is cut nobody is told: connections stay open, and nothing comes through
 /// them any more. Thread-safe.
@@ -20,6 +24,8 @@ final class Cable implements AutoCloseable {
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean losesAnswers;
+    private final RateLimit towardsNode = new Lines(System::nanoTime).sending();
+    private final AtomicLong carriedBytes = new AtomicLong();
 
     Cable(Address node) throws IOException {
         this.node = node;
@@ -51,6 +57,16 @@ final class Cable implements AutoCloseable {
     void reset() {
         sockets.forEach(Cable::close);
         losesAnswers = false;
+    }
+
+    /// Lets bytes reach the node at this rate, over all connections together.
+    void limit(int bytesPerSecond) {
+        towardsNode.set(bytesPerSecond);
+    }
+
+    /// Towards the node.
+    long carriedBytes() {
+        return carriedBytes.get();
     }
 
     /// How many connections were opened in vain since it was cut.
@@ -91,7 +107,11 @@ final class Cable implements AutoCloseable {
         int size = 0;
         while (size >= 0) {
             try {
-                size = from.getInputStream().read(bytes);
+                size = from.getInputStream().read(bytes, 0, towardsNode.isSet() ? 1400 : bytes.length);
+                if (size > 0 && to.getPort() == node.port()) {
+                    carriedBytes.addAndGet(size);
+                    LockSupport.parkNanos(towardsNode.take(size).toNanos());
+                }
                 if (changes.get() != made) {
                     return;
                 }

@@ -6,6 +6,7 @@ import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.ConfirmedEntries.End;
+import dev.lockstep.line.Lines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class ConfirmedEntriesIT {
         confirmed = new ConfirmedEntries(
                 members.getFirst(),
                 port,
-                new EntrySenders(),
+                new EntrySenders(new Lines(System::nanoTime)),
                 LogEnds.read(directory),
                 new LostEntries(System::nanoTime));
     }

@@ -1,0 +1,89 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.node.RateLimits;
+import dev.lockstep.state.InvalidConfiguration;
+import java.nio.file.Path;
+/// The limits for the contents that cross far lines.
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+final class RateOptions {
+    static final List<String> KEYS = List.of(ConfigFile.SEND_RATE, ConfigFile.RECEIVE_RATE);
+
+    @Option(
+            names = "--send-rate",
+            description = "The most that this node sends to far servers, such as 8Mbit or 1MB (default: 0, no limit).")
+    private @Nullable String send;
+
+    @Option(names = "--receive-rate", description = "The same for the files that it receives from them.")
+    private @Nullable String receive;
+
+    /// By key of the configuration file; null for options that were not given.
+    Map<String, @Nullable String> given() {
+        Map<String, @Nullable String> given = new LinkedHashMap<>();
+        given.put(ConfigFile.SEND_RATE, send);
+        given.put(ConfigFile.RECEIVE_RATE, receive);
+        return given;
+    }
+
+    static RateLimits limits(Settings settings) throws InvalidConfiguration {
+        return new RateLimits(
+                settings.get(ConfigFile.SEND_RATE, "0", RateOptions::rate),
+                settings.get(ConfigFile.RECEIVE_RATE, "0", RateOptions::rate));
+    }
+
+    private static long rate(String text) {
+        long rate = Amount.rate(text);
+        if (rate > 0 && rate < RateLimits.BYTES_PER_SECOND_MIN) {
+            throw new IllegalArgumentException("too low: " + text + "; the least is 128kbit, and 0 is no limit");
+        }
+        return rate;
+    }
+
+    private static String text(long rate) {
+        return rate == 0 ? "without a limit" : Table.rate(rate);
+    }
+
+    /// Reads the settings anew.
+    @FunctionalInterface
+    interface Reading {
+        Settings read() throws InvalidConfiguration;
+    }
+
+    /// The limits, read again whenever the file has changed. After a mistake the earlier ones stay. Used by one thread.
+    static final class Followed implements Supplier<RateLimits> {
+        private final Path file;
+        private final Reading reading;
+        private RateLimits limits;
+        private long savedMillis;
+
+        Followed(RateLimits first, Path file, Reading reading) {
+            this.limits = first;
+            this.file = file;
+            this.reading = reading;
+        }
+
+        @Override
+        public RateLimits get() {
+            long millis = file.toFile().lastModified();
+            if (millis != savedMillis && millis != 0) {
+                savedMillis = millis;
+                try {
+                    RateLimits read = limits(reading.read());
+                    if (!read.equals(limits)) {
+                        NodeRun.tell("the rates have changed: send " + text(read.send()) + ", receive "
+                                + text(read.receive()));
+                    }
+                    limits = read;
+                } catch (InvalidConfiguration mistake) {
+                    NodeRun.tell(mistake.getMessage() + "; the rates stay as they were");
+                }
+            }
+            return limits;
+        }
+    }
+}

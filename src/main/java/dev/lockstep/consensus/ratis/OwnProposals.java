@@ -1,0 +1,96 @@
+package dev.lockstep.consensus.ratis;
+
+import dev.lockstep.line.Line;
+/// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
+/// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
+import dev.lockstep.line.Window;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Limits;
+import dev.lockstep.model.Member;
+import dev.lockstep.model.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+final class OwnProposals {
+    static final String PROPOSE = RatisConsensus.PREFIX + "offer";
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    /// A node that stops leading may never answer.
+    private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
+
+    private final PeerPort port;
+    private final ProposalOrder order;
+    private final Succession succession;
+    private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong enteredBytes = new AtomicLong();
+
+    OwnProposals(PeerPort port, ProposalOrder order, Succession succession) {
+        this.port = port;
+        this.order = order;
+        this.succession = succession;
+    }
+
+    /// @param entered completes once this node has committed the command as the leader
+    CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
+        long millis =
+                LOCAL_TIMEOUT.toMillis() + 1000 * enteredBytes.addAndGet(command.size()) / Line.BYTES_PER_SECOND_MIN;
+        open.add(entered);
+        return entered.orTimeout(millis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
+            open.remove(entered);
+            enteredBytes.addAndGet(-command.size());
+        });
+    }
+
+    CompletableFuture<Long> forward(Member leader, Bytes command) {
+        ProposalOrder.Numbered proposal = order.number(leader, command);
+        Window window = port.lines().to(leader.node()).proposals();
+        Window.Flight flight = window.begin(command.size());
+        CompletableFuture<Bytes> call = port.carry(leader, PROPOSE, proposal.frame(), SILENCE_MAX);
+        open.add(call);
+        return call.whenComplete((_, failure) -> {
+                    open.remove(call);
+                    window.end(flight);
+                    if (failure == null) {
+                        window.arrived(flight);
+                    } else {
+                        order.failed(proposal);
+                        succession.failed(RaftMembers.peerId(leader), failure);
+                    }
+                })
+                .thenApply(answer -> answer.buffer().getLong());
+    }
+
+    /// A leader that has fallen silent answers no more, and the next one can take these proposals at once.
+    void leaderHasChanged() {
+        open.forEach(call -> call.completeExceptionally(new IOException("another node leads")));
+    }
+
+    /// Half the window of the line that a proposal has to cross: that to the leader, or, on the leader, the thinnest
+    /// one to its best majority.
+    int fittingBytes(NodeId self, NodeId leader, List<NodeId> voters) {
+        if (!leader.equals(self)) {
+            return fittingBytes(leader, Line::proposals);
+        }
+        return voters.stream()
+                .map(one -> one.equals(self) ? Limits.PROPOSAL_CONTENT_BYTES_MAX : fittingBytes(one, Line::entries))
+                .sorted(Comparator.reverseOrder())
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(Limits.PROPOSAL_CONTENT_BYTES_MAX);
+    }
+
+    private int fittingBytes(NodeId peer, Function<Line, Window> window) {
+        Line line = port.lines().to(peer);
+        return Math.min(
+                Limits.PROPOSAL_CONTENT_BYTES_MAX,
+                line.isFar() ? window.apply(line).bytes() / 2 : Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.lockstep.line;
+
+import dev.lockstep.model.NodeId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+/// The lines of one node to all its peers. Thread-safe.
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+public final class Lines {
+    /// The longest round trip to a near peer.
+    public static final Duration NEAR = Duration.ofMillis(5);
+
+    private final LongSupplier clock;
+    private final Duration near;
+    private final Map<NodeId, Line> byPeer = new ConcurrentHashMap<>();
+    private final RateLimit sending;
+    private final RateLimit receiving;
+    private volatile OptionalLong lostNanos = OptionalLong.empty();
+
+    /// @param clock monotonic, nanoseconds
+    public Lines(LongSupplier clock, Duration near) {
+        this.clock = clock;
+        this.near = near;
+        this.sending = new RateLimit(clock);
+        this.receiving = new RateLimit(clock);
+    }
+
+    public Lines(LongSupplier clock) {
+        this(clock, NEAR);
+    }
+
+    public Line to(NodeId peer) {
+        return byPeer.computeIfAbsent(peer, _ -> new Line(clock, near));
+    }
+
+    /// For the contents that this node sends to all far peers together.
+    public RateLimit sending() {
+        return sending;
+    }
+
+    /// For the contents that this node receives from all far peers together.
+    public RateLimit receiving() {
+        return receiving;
+    }
+
+    /// Notes that a call with files has ended in silence.
+    public void callWasLost() {
+        lostNanos = OptionalLong.of(clock.getAsLong());
+    }
+
+    public boolean wasCallLostWithin(Duration time) {
+        OptionalLong last = lostNanos;
+        return last.isPresent() && clock.getAsLong() - last.getAsLong() < time.toNanos();
+    }
+
+    /// Orders peers as sources of contents.
+    public List<NodeId> bestSourceFirst(Collection<NodeId> peers) {
+        return bestFirst(peers, line -> line.contents().rate());
+    }
+
+    /// Orders peers as receivers of contents.
+    public List<NodeId> bestReceiverFirst(Collection<NodeId> peers) {
+        return bestFirst(peers, Line::peersRate);
+    }
+
+    /// Those that were slow lately come last. Near ones come first, in the given order; far ones by their rate. An
+    /// unknown rate counts as the best, so that it gets measured.
+    private List<NodeId> bestFirst(Collection<NodeId> peers, Function<Line, OptionalLong> rate) {
+        record Merit(NodeId peer, boolean isSlow, boolean isFar, long rate, Duration roundTrip) {}
+        return peers.stream()
+                .map(peer -> {
+                    Line line = to(peer);
+                    return line.isFar()
+                            ? new Merit(
+                                    peer,
+                                    line.isSlow(),
+                                    true,
+                                    rate.apply(line).orElse(Long.MAX_VALUE),
+                                    line.roundTrip().orElseThrow())
+                            : new Merit(peer, line.isSlow(), false, 0, Duration.ZERO);
+                })
+                .sorted(Comparator.comparing(Merit::isSlow)
+                        .thenComparing(Merit::isFar)
+                        .thenComparingLong(one -> -one.rate())
+                        .thenComparing(Merit::roundTrip))
+                .map(Merit::peer)
+                .toList();
+    }
+
+    /// Whether it pays to leave a source for another one that has the content, too.
+    ///
+    /// @param isLate whether the current source has let this node wait for a second
+    public boolean isBetterSource(NodeId other, NodeId current, boolean isLate) {
+        Line to = to(other);
+        Line from = to(current);
+        if (other.equals(current) || to.isSlow()) {
+            return false;
+        }
+        if (!from.isFar()) {
+            return isLate && !to.isFar();
+        }
+        OptionalLong rate = from.contents().rate();
+        return !to.isFar()
+                || from.contents().isStalled()
+                || (rate.isPresent() && to.contents().rate().orElse(Long.MAX_VALUE) / 2 > rate.getAsLong());
+    }
+}

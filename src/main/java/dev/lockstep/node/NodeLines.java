@@ -1,0 +1,73 @@
+package dev.lockstep.node;
+
+import dev.lockstep.cluster.LineSurvey;
+import dev.lockstep.cluster.Members;
+import dev.lockstep.consensus.PeerCalls.Caller;
+import dev.lockstep.line.Lines;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.transfer.Transfer;
+import java.io.IOException;
+import java.time.Duration;
+/// Joins the lines of a node with its settings, its transfers and its status. Thread-safe.
+import java.util.Optional;
+import java.util.function.Supplier;
+
+public final class NodeLines {
+    private static final Duration LOST_LATELY = Duration.ofSeconds(45);
+
+    private final Lines lines;
+    private final LineSurvey survey;
+    private final Members members;
+    private final Transfer transfer;
+    private final Supplier<RateLimits> limits;
+
+    NodeLines(Lines lines, LineSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
+        this.lines = lines;
+        this.survey = survey;
+        this.members = members;
+        this.transfer = transfer;
+        this.limits = limits;
+    }
+
+    /// Tests make all peers far by the property.
+    static Lines real() {
+        long nearNanos = Long.getLong("lockstep.nearNanos", Lines.NEAR.toNanos());
+        return new Lines(System::nanoTime, Duration.ofNanos(nearNanos));
+    }
+
+    Optional<Duration> round() {
+        RateLimits now = limits.get();
+        lines.sending().set(now.send());
+        lines.receiving().set(now.receive());
+        return survey.round();
+    }
+
+    /// Answers a call for contents.
+    Bytes serveContent(Caller caller, String method, Bytes request) throws IOException {
+        boolean isLimited = lines.sending().isSet()
+                && members.all().stream()
+                        .anyMatch(member -> caller.store().equals(Optional.of(member.store()))
+                                && lines.to(member.node()).isFar());
+        return isLimited ? transfer.serveFar(method, request) : transfer.serve(method, request);
+    }
+
+    public LineSurvey survey() {
+        return survey;
+    }
+
+    /// See [Transfer#movedBytes].
+    public long movedBytes() {
+        return transfer.movedBytes();
+    }
+
+    /// Whether a call with files has ended in silence lately.
+    public boolean isCallingInVain() {
+        return lines.wasCallLostWithin(LOST_LATELY);
+    }
+
+    /// Whether bytes of any answer of the peer have arrived within this time.
+    public boolean hasAnswered(NodeId peer, Duration time) {
+        return lines.to(peer).hasAnsweredWithin(time);
+    }
+}

@@ -1,0 +1,35 @@
+package dev.lockstep.transfer;
+
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.wire.Messages;
+import dev.lockstep.wire.Wire;
+import java.io.IOException;
+/// Asks a peer to fetch a content and to make it durable.
+///
+/// @param origin a node that has the content
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+    /// Repeats the call until the content is durable there, or the call fails.
+    ///
+    /// @param rates receives the rate at which the peer gets bytes from a far origin, in bytes a second
+    void sendTo(NodeId peer, LongConsumer rates) throws IOException {
+        Bytes request = Messages.encode(
+                Transfer.stage(content, path).setOrigin(origin.value()).build());
+        Wire.StageAnswer answer;
+        do {
+            answer = Messages.decode(
+                    Wire.StageAnswer.parser(), Transfer.await(link.call(peer, Transfer.STAGE, request, SILENCE_MAX)));
+            if (answer.getBytesPerSecond() > 0) {
+                rates.accept(answer.getBytesPerSecond());
+            }
+        } while (!answer.getIsDurable());
+    }
+}
