@@ -3,7 +3,6 @@ package dev.lockstep.cli;
 import dev.lockstep.node.RateLimits;
 import dev.lockstep.state.InvalidConfiguration;
 import java.nio.file.Path;
-/// The limits for the contents that cross far lines.
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/// The limits for the contents that cross far lines.
 final class RateOptions {
     static final List<String> KEYS = List.of(ConfigFile.SEND_RATE, ConfigFile.RECEIVE_RATE);
 

@@ -9,7 +9,7 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.PeerPort;
 import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.NativeFolderRoot;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -119,7 +119,8 @@ public final class Joining implements AutoCloseable {
 
     /// The connection to the member that invited this node.
     public final class Invited implements AutoCloseable {
-        private final PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new Lines(System::nanoTime));
+        private final PeerPort port =
+                new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
         private final Target member;
         private final Bytes secret;
         private boolean knowsDuties;

@@ -4,7 +4,7 @@ import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.ConsensusStatus;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.line.LeaderChoice;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -22,15 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-/// Measures the line to each member once a minute, and moves the leader to where a majority is near, or to where an
-/// administrator wants it. Members exchange a greeting for that, which also shows whether they take compressed calls.
-/// Thread-safe; [#round] is called by one thread.
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Measures the line to each member once a minute, and moves the leader to where a majority is near, or to where an
+/// administrator wants it. Members exchange a greeting for that, which also shows whether they take compressed calls.
+/// Thread-safe; [#round] is called by one thread.
 public final class LineSurvey {
     public static final String PREFIX = "line.";
 
@@ -44,7 +44,7 @@ public final class LineSurvey {
     private final Members members;
     private final Consensus consensus;
     private final PeerQuestions questions;
-    private final Lines lines;
+    private final PeerLines lines;
     private final WantedLeader wanted;
     private final LeaderChoice choice = new LeaderChoice();
     private final Map<StoreId, Visits> visits = new HashMap<>();
@@ -61,7 +61,7 @@ public final class LineSurvey {
     }
 
     public LineSurvey(
-            NodeId self, Members members, Consensus consensus, PeerQuestions questions, Lines lines, Path state)
+            NodeId self, Members members, Consensus consensus, PeerQuestions questions, PeerLines lines, Path state)
             throws IOException {
         this.self = self;
         this.members = members;

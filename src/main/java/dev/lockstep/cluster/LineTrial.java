@@ -1,12 +1,7 @@
 package dev.lockstep.cluster;
 
 import dev.lockstep.consensus.PeerCalls;
-import dev.lockstep.line.Line;
-/// The line to one member, measured on demand with random bytes.
-///
-/// @param passes       `all`; `small` if large packets vanish; `nothing` if the member does not answer
-/// @param sendRate     in bytes a second; null unless all passes and the member's build takes part
-/// @param receiveRate  likewise
+import dev.lockstep.line.PeerLine;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -18,6 +13,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
+/// The line to one member, measured on demand with random bytes.
+///
+/// @param passes       `all`; `small` if large packets vanish; `nothing` if the member does not answer
+/// @param sendRate     in bytes a second; null unless all passes and the member's build takes part
+/// @param receiveRate  likewise
 public record LineTrial(
         String node,
         String passes,
@@ -32,7 +32,7 @@ public record LineTrial(
     private static final long LONG_ENOUGH_NANOS = 500_000_000;
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    static LineTrial of(Member member, Line line, PeerQuestions questions) throws InterruptedException {
+    static LineTrial of(Member member, PeerLine line, PeerQuestions questions) throws InterruptedException {
         NodeId peer = member.node();
         try {
             RoundTrips.measure(member.address(), line);
@@ -52,7 +52,8 @@ public record LineTrial(
         }
     }
 
-    private static LineTrial of(NodeId peer, String passes, Line line, @Nullable Long send, @Nullable Long receive) {
+    private static LineTrial of(
+            NodeId peer, String passes, PeerLine line, @Nullable Long send, @Nullable Long receive) {
         Long micros = line.roundTrip().map(time -> time.toNanos() / 1000).orElse(null);
         return new LineTrial(peer.value(), passes, micros, line.isFar(), send, receive);
     }
@@ -67,7 +68,7 @@ public record LineTrial(
     }
 
     /// Sends or receives four times as many bytes each time, so that TCP reaches its speed.
-    private static long rate(PeerQuestions questions, NodeId peer, Line line, boolean isSending)
+    private static long rate(PeerQuestions questions, NodeId peer, PeerLine line, boolean isSending)
             throws IOException, InterruptedException {
         long roundTripNanos = line.roundTrip().orElseThrow().toNanos();
         for (int bytes = BYTES_FIRST; ; bytes *= 4) {
@@ -87,7 +88,8 @@ public record LineTrial(
                 .setWantedBytes(wanted)
                 .build());
         // With a deadline: the answers to other calls must not keep a lost probe waiting.
-        Duration timeout = SILENCE_MAX.plusSeconds(sent + wanted == 0 ? 0 : BYTES_FIRST / Line.BYTES_PER_SECOND_MIN);
+        Duration timeout =
+                SILENCE_MAX.plusSeconds(sent + wanted == 0 ? 0 : BYTES_FIRST / PeerLine.BYTES_PER_SECOND_MIN);
         try {
             Bytes _ = questions.call(peer, PROBE, request, timeout).get();
         } catch (ExecutionException failed) {

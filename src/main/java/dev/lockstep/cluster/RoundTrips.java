@@ -1,8 +1,6 @@
 package dev.lockstep.cluster;
 
-import dev.lockstep.line.Line;
-/// Measures the round trip to a member by the time that TCP takes to connect. The peer's kernel answers that, so a busy
-/// machine next door does not seem far away. The far end of a forwarded port of SSH is not seen.
+import dev.lockstep.line.PeerLine;
 import dev.lockstep.model.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,6 +8,8 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 
+/// Measures the round trip to a member by the time that TCP takes to connect. The peer's kernel answers that, so a busy
+/// machine next door does not seem far away. The far end of a forwarded port of SSH is not seen.
 final class RoundTrips {
     private static final int TIMEOUT_MILLIS = 3_000;
     /// A long time may come from a pause of this thread, so it is measured again.
@@ -20,7 +20,7 @@ final class RoundTrips {
     /// Blocks. Not for a virtual thread, whose wait for a carrier would be measured, too.
     ///
     /// @throws IOException if the member does not accept connections
-    static void measure(Address address, Line line) throws IOException {
+    static void measure(Address address, PeerLine line) throws IOException {
         InetSocketAddress peer = new InetSocketAddress(address.host(), address.port());
         int tries = line.roundTrip().isPresent() ? 1 : TRIES;
         do {

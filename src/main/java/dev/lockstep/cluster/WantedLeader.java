@@ -2,14 +2,14 @@ package dev.lockstep.cluster;
 
 import dev.lockstep.model.NodeId;
 import dev.lockstep.state.CheckedFile;
-/// The leader that an administrator has chosen. The members pass the newest wish on in their greetings, and each keeps
-/// it in its state directory. Thread-safe.
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
+/// The leader that an administrator has chosen. The members pass the newest wish on in their greetings, and each keeps
+/// it in its state directory. Thread-safe.
 final class WantedLeader {
     private static final String FILE = "leader";
 

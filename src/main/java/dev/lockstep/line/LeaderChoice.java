@@ -44,7 +44,8 @@ public final class LeaderChoice {
     private static Optional<NodeId> nearer(NodeId leader, SortedMap<NodeId, Duration> reaches) {
         Duration own = reaches.getOrDefault(leader, Duration.ZERO);
         return reaches.entrySet().stream()
-                .filter(one -> one.getValue().multipliedBy(2).plus(Lines.NEAR).compareTo(own) < 0)
+                .filter(one ->
+                        one.getValue().multipliedBy(2).plus(PeerLines.NEAR).compareTo(own) < 0)
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

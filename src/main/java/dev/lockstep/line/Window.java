@@ -1,13 +1,13 @@
 package dev.lockstep.line;
 
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+
 /// Congestion control for one direction of one line: how many bytes may be under way. The window is the measured
 /// delivery rate times the round trip and a margin, as in BBR (Cardwell et al., 2016). While the line has room, the
 /// margin makes the window grow with each round trip. On a full line the margin is the length of the router's queue.
 ///
 /// Thread-safe.
-import java.util.function.LongSupplier;
-
 public final class Window {
     static final int BYTES_FIRST = 64 << 10;
     static final int BYTES_MIN = 32 << 10;
@@ -79,7 +79,9 @@ public final class Window {
     public synchronized int bytes() {
         long roundTrip = roundTripNanos.getAsLong();
         double seconds = (double) (roundTrip + Math.max(MARGIN_NANOS, roundTrip / 2)) / SECOND;
-        long fitting = (long) (Math.max(highest, highestBefore) * seconds);
+        long rate = Math.max(highest, highestBefore);
+        // On the thinnest lines the margin is less than one part.
+        long fitting = (long) Math.max(rate * seconds, (double) rate * roundTrip / SECOND + PART_BYTES_MIN);
         return Math.clamp(fitting, wasFull ? BYTES_MIN : BYTES_FIRST, BYTES_MAX);
     }
 
@@ -93,9 +95,10 @@ public final class Window {
         return wasFull ? OptionalLong.of(Math.max(1, Math.max(highest, highestBefore))) : OptionalLong.empty();
     }
 
-    /// Whether nothing has arrived for a second longer than all flights should have taken.
+    /// Whether nothing has arrived for much longer than all flights, and a repeated packet, should have taken.
     public synchronized boolean isStalled() {
-        double dueNanos = (double) underWayBytes * SECOND / rate().orElse(Line.BYTES_PER_SECOND_MIN * 2);
-        return underWayBytes > 0 && clock.getAsLong() - movedNanos > SECOND + roundTripNanos.getAsLong() + dueNanos;
+        double dueNanos = (double) underWayBytes * SECOND / rate().orElse(PeerLine.BYTES_PER_SECOND_MIN * 2);
+        return underWayBytes > 0
+                && clock.getAsLong() - movedNanos > SECOND + 4 * roundTripNanos.getAsLong() + 2 * dueNanos;
     }
 }

@@ -33,7 +33,7 @@ import dev.lockstep.history.LogProgress;
 import dev.lockstep.history.Redundancy;
 import dev.lockstep.history.StagedSweep;
 import dev.lockstep.index.FolderIndex;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -149,7 +149,7 @@ public final class Node implements AutoCloseable {
         MemberAddresses addresses = MemberAddresses.open(files, config.state());
         Member self = new Member(config.node(), own.id(), config.address());
         addresses.requireReachable(self);
-        Lines measured = NodeLines.real();
+        PeerLines measured = NodeLines.real();
         this.port = open.add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), measured));
         FoundingAnswers answers = new FoundingAnswers(config.peers(), own);
         Identity identity = config.hasKeys() ? own.member() : found(own, answers, tell);

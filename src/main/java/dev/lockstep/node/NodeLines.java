@@ -3,26 +3,26 @@ package dev.lockstep.node;
 import dev.lockstep.cluster.LineSurvey;
 import dev.lockstep.cluster.Members;
 import dev.lockstep.consensus.PeerCalls.Caller;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.transfer.Transfer;
 import java.io.IOException;
 import java.time.Duration;
-/// Joins the lines of a node with its settings, its transfers and its status. Thread-safe.
 import java.util.Optional;
 import java.util.function.Supplier;
 
+/// Joins the lines of a node with its settings, its transfers and its status. Thread-safe.
 public final class NodeLines {
     private static final Duration LOST_LATELY = Duration.ofSeconds(45);
 
-    private final Lines lines;
+    private final PeerLines lines;
     private final LineSurvey survey;
     private final Members members;
     private final Transfer transfer;
     private final Supplier<RateLimits> limits;
 
-    NodeLines(Lines lines, LineSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
+    NodeLines(PeerLines lines, LineSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
         this.lines = lines;
         this.survey = survey;
         this.members = members;
@@ -31,9 +31,9 @@ public final class NodeLines {
     }
 
     /// Tests make all peers far by the property.
-    static Lines real() {
-        long nearNanos = Long.getLong("lockstep.nearNanos", Lines.NEAR.toNanos());
-        return new Lines(System::nanoTime, Duration.ofNanos(nearNanos));
+    static PeerLines real() {
+        long nearNanos = Long.getLong("lockstep.nearNanos", PeerLines.NEAR.toNanos());
+        return new PeerLines(System::nanoTime, Duration.ofNanos(nearNanos));
     }
 
     Optional<Duration> round() {

@@ -116,8 +116,13 @@ record ClusterFacts(
 
     /// Members that count as answering but missed the last call.
     List<MemberFacts> late() {
+        // A view that has waited for one member is late itself.
+        long askedMillis = those(member -> member.node().equals(node)).stream()
+                .mapToLong(MemberFacts::heardMillis)
+                .findFirst()
+                .orElse(nowMillis);
         return those(member ->
-                member.isAnswering() && (member.motion().isSlow() || nowMillis - member.heardMillis() > LATE_MILLIS));
+                member.isAnswering() && (member.motion().isSlow() || askedMillis - member.heardMillis() > LATE_MILLIS));
     }
 
     /// Whether every member has just reported that its folder has every commit and no other changes.

@@ -3,11 +3,11 @@ package dev.lockstep.overview;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.wire.Wire;
 import java.util.Collection;
-/// For how long each member has had work and has made no progress, by its reports. Used by one thread at a time.
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+/// For how long each member has had work and has made no progress, by its reports. Used by one thread at a time.
 final class Standstills {
     private final Map<NodeId, Since> byMember = new HashMap<>();
 

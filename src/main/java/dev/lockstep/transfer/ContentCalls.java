@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Part;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -38,7 +38,7 @@ final class ContentCalls {
 
     private final ContentStore store;
     private final Turns turns;
-    private final Lines lines;
+    private final PeerLines lines;
     private final AtomicLong sentBytes = new AtomicLong();
     private final Fetcher fetcher;
     private final Predicate<Digest> isClaimed;
@@ -55,7 +55,7 @@ final class ContentCalls {
         CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources);
     }
 
-    ContentCalls(ContentStore store, Turns turns, Lines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
+    ContentCalls(ContentStore store, Turns turns, PeerLines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
         this.turns = turns;

@@ -137,7 +137,7 @@ final class ContentStreams {
                     return bytes;
                 }
 
-                /// A read cannot be limited, so the one before is judged.
+                // A read cannot be limited, so the one before is judged.
                 @Override
                 public boolean arrivesWithin(Duration time) {
                     long lastNanos = tookNanos;

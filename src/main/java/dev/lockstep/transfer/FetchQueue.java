@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-/// The calls that fetch bytes from one far peer. Each starts when the window of the line has room, those for smaller
-/// contents first, so that a document does not wait for a video. Thread-safe.
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -16,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// The calls that fetch bytes from one far peer. Each starts when the window of the line has room, those for smaller
+/// contents first, so that a document does not wait for a video. Thread-safe.
 final class FetchQueue {
     /// Contents at a time. Bounds the open files; the window bounds the memory.
     private static final int CONTENTS_MAX = 64;

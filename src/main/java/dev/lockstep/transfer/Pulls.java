@@ -4,10 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
 import dev.lockstep.history.Changes.Answer;
-import dev.lockstep.line.Line;
-/// Fetches bytes from one peer at a time. From a near peer they come in large parts, for large contents over a stream.
-/// From a far one they come in the parts and at the pace of its line. Thread-safe; calls block.
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -28,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
+/// Fetches bytes from one peer at a time. From a near peer they come in large parts, for large contents over a stream.
+/// From a far one they come in the parts and at the pace of its line. Thread-safe; calls block.
 final class Pulls {
     /// After so long another source is considered.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -43,14 +43,14 @@ final class Pulls {
     private static final int LARGE_CHUNKS_MAX = 2 * WINDOW_CHUNKS;
 
     private final PeerLink link;
-    private final Lines lines;
+    private final PeerLines lines;
     private final ContentStreams streams;
     private final Semaphore chunks = new Semaphore(CHUNKS_MAX, true);
     private final Semaphore largeChunks = new Semaphore(LARGE_CHUNKS_MAX, true);
     private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    Pulls(PeerLink link, Lines lines, ContentStreams streams) {
+    Pulls(PeerLink link, PeerLines lines, ContentStreams streams) {
         this.link = link;
         this.lines = lines;
         this.streams = streams;
@@ -115,7 +115,7 @@ final class Pulls {
     private record Asked(Carrier.Answer answer, int bytes) {}
 
     void pull(Stretch stretch, Parts parts, OpenContent.Sink sink, Hedge hedge) throws IOException {
-        Line line = lines.to(stretch.source());
+        PeerLine line = lines.to(stretch.source());
         boolean isFar = line.isFar();
         Deque<Asked> ahead = new ArrayDeque<>();
         Reviews reviews = new Reviews(hedge);
@@ -261,7 +261,7 @@ final class Pulls {
     ///
     /// @param found receives those that the peer has
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
-        Line line = lines.to(source);
+        PeerLine line = lines.to(source);
         if (!line.isFar()) {
             take(together(source, contents), found);
             return;

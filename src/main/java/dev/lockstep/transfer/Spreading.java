@@ -2,8 +2,8 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.LackOfRoom;
-import dev.lockstep.line.Line;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Limits;
@@ -34,7 +34,7 @@ final class Spreading {
     private final Supplier<List<NodeId>> voters;
     private final Supplier<Optional<NodeId>> witness;
     private final PeerLink link;
-    private final Lines lines;
+    private final PeerLines lines;
     private final ContentStore store;
     private final Batches batches;
     private final Transfer.Threads threads;
@@ -148,7 +148,7 @@ final class Spreading {
         }
 
         private void send(NodeId peer) {
-            Line line = lines.to(peer);
+            PeerLine line = lines.to(peer);
             Runnable call =
                     () -> ask(peer, () -> new StageCall(link, content, path, self).sendTo(peer, line::peerReceives));
             if (!line.isFar()

@@ -7,13 +7,13 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
-/// Asks a peer to fetch a content and to make it durable.
-///
-/// @param origin a node that has the content
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
+/// Asks a peer to fetch a content and to make it durable.
+///
+/// @param origin a node that has the content
 record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 

@@ -6,8 +6,8 @@ import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Part;
 import dev.lockstep.content.Receiver;
 import dev.lockstep.content.Reservations;
-import dev.lockstep.line.Line;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -68,12 +68,12 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     private final Supplier<List<NodeId>> voters;
     private final PeerLink link;
-    private final Lines lines;
+    private final PeerLines lines;
     private final ContentStore store;
     private final ContentStreams streams;
     private final Parcels parcels;
     private final Spreading spreading;
-    private final Sources sources;
+    private final SourceChoice sources;
     private final Pulls pulls;
     private final ContentCalls calls;
     private volatile Supplier<List<NodeId>> readers = List::of;
@@ -109,7 +109,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// @param voters  all voting nodes, including this one
     /// @param witness the one among them that gets a content only if a server cannot take it
     public record Reach(
-            Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, Lines lines) {}
+            Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, PeerLines lines) {}
 
     /// Takes all peers for near.
     public Transfer(
@@ -121,7 +121,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
             ContentStore store) {
         this(
                 self,
-                new Reach(voters, witness, link, new Lines(System::nanoTime)),
+                new Reach(voters, witness, link, new PeerLines(System::nanoTime)),
                 Optional.of(streamLink),
                 store,
                 Threads.virtual());
@@ -142,7 +142,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         Turns turns = new Turns(link, System::nanoTime);
         this.streams = new ContentStreams(opener, store, new ParcelIntake(store, underWay), turns);
         this.parcels = new Parcels(peer -> openForParcels(opener, peer), store, Parcels.SILENCE_MAX);
-        this.sources = new Sources(self, voters, reach.witness(), () -> readers.get(), link, lines, turns);
+        this.sources = new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, turns);
         this.pulls = new Pulls(link, lines, streams);
         Spreading.Batches batches = streamLink.isPresent()
                 ? parcels::send
@@ -313,7 +313,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     private void review(NodeId source, Content.File content, boolean isLate) throws Overtaken {
         Optional<NodeId> better = sources.betterThan(source, content, isLate);
         if (better.isPresent()) {
-            Line line = lines.to(source);
+            PeerLine line = lines.to(source);
             if (!line.isFar() || line.contents().isStalled()) {
                 line.wasSlow();
             }

@@ -126,7 +126,8 @@ final class LinesIT {
 
         two.stop();
         Files.writeString(one.folder().resolve("meanwhile"), "another server leads");
-        Servers.awaitSame(SOON, one, three);
+        Await.until(
+                "another server leads", SOON, () -> Files.exists(three.folder().resolve("meanwhile")));
         two.start("node");
 
         Await.untilAsserted(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.NodeId;
 import dev.lockstep.simulation.VirtualTime;
-/// A [Window] on a simulated line with a rate, a delay, a queue in the router and a loss, on a virtual clock.
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -12,12 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// A [Window] on a simulated line with a rate, a delay, a queue in the router and a loss, on a virtual clock.
 final class LineSimulationTest {
     private static final int PACKET_BYTES = 1400;
     private static final long SECOND = 1_000_000_000;
 
     private final VirtualTime time = new VirtualTime();
-    private final Line line = new Lines(time::nowNanos).to(new NodeId("far"));
+    private final PeerLine line = new PeerLines(time::nowNanos).to(new NodeId("far"));
     private final Window window = line.contents();
     private final Random random = new Random(53);
     private long bytesPerSecond;

@@ -88,7 +88,7 @@ final class VerdictTest {
 
     @Test
     void slowMemberIsNoAlarm() {
-        well("office1", "office2", "branch");
+        well("web1", "web2", "branch");
         moves(new MemberFacts.Motion(true, 0));
 
         assertThat(verdict().tone()).isEqualTo("ok");
@@ -98,7 +98,7 @@ final class VerdictTest {
 
     @Test
     void changesThatWaitWhileNoByteMovesAreAFinding() {
-        well("office1", "office2");
+        well("web1", "web2");
         member(
                 "branch",
                 Speed.NONE,
@@ -111,7 +111,7 @@ final class VerdictTest {
 
     @Test
     void fileThatWaitsForItsWriterIsNoFinding() {
-        well("office1", "office2");
+        well("web1", "web2");
         member("branch", Speed.NONE, report -> report.setAppliedIndex(COMMITTED).setToPlace(1));
         moves(new MemberFacts.Motion(false, 3 * MINUTE));
 

@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -40,7 +40,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         this.simulation = simulation;
         NodeId self = process.machine().member().node();
         Supplier<List<NodeId>> voters = () -> nodes(process.members().voters());
-        Lines lines = simulation.linesOf(self);
+        PeerLines lines = simulation.linesOf(self);
         this.transfer = new Transfer(
                 self,
                 new Transfer.Reach(voters, () -> process.members().witness().map(Member::node), this, lines),

@@ -5,7 +5,7 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.cluster.JoinTerms.Duty;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -105,8 +105,8 @@ final class Simulation {
     }
 
     /// The lines of a process that has just started.
-    Lines linesOf(NodeId self) {
-        Lines lines = new Lines(time::nowNanos);
+    PeerLines linesOf(NodeId self) {
+        PeerLines lines = new PeerLines(time::nowNanos);
         for (int number = 1; setting.hasTwoSites() && number < 10; number++) {
             boolean isNear = (number + self.value().charAt(self.value().length() - 1)) % 2 == 0;
             lines.to(member(number).node()).measured(Duration.ofMillis(isNear ? 1 : 30));

@@ -195,7 +195,8 @@ final class ParcelsTest {
         dead.add(node(2));
         dead.add(node(3));
         Content.File content = save(1).getFirst();
-        assertThatThrownBy(() -> spread(List.of(content))).hasMessageContaining("1 of 3 nodes only");
+        // The private copy is left out if both peers have failed before it begins.
+        assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on [01] of 3 nodes only");
     }
 
     /// It takes streams, but would take a parcel for the digest of a content.

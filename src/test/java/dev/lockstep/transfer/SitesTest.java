@@ -2,7 +2,7 @@ package dev.lockstep.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -26,13 +26,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-/// Transfers between nodes in several sites. The first letter of a node's name is its site.
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Transfers between nodes in several sites. The first letter of a node's name is its site.
 final class SitesTest {
     private static final int BYTES = 2_000_000;
     private static final Executor CALLS = work -> Thread.ofVirtual().start(work);
@@ -50,7 +50,7 @@ final class SitesTest {
     private void start(String... names) throws IOException {
         Stream.of(names).map(NodeId::new).forEach(nodes::add);
         for (NodeId self : nodes) {
-            Lines lines = new Lines(System::nanoTime);
+            PeerLines lines = new PeerLines(System::nanoTime);
             nodes.forEach(peer -> lines.to(peer).measured(Duration.ofMillis(isFar(self, peer) ? 30 : 1)));
             sides.put(self, new Side(home.resolve(self.value())));
             PeerLink link = (peer, method, request, _) -> call(self, peer, method, request);
@@ -175,7 +175,7 @@ final class SitesTest {
 
     @Test
     void smallContentOvertakesALargeOneInTheQueue() {
-        Lines lines = new Lines(() -> 0);
+        PeerLines lines = new PeerLines(() -> 0);
         Window window = lines.to(new NodeId("far")).contents();
         FetchQueue queue = new FetchQueue(window, lines.receiving());
         List<String> started = new ArrayList<>();

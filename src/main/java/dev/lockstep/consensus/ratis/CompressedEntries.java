@@ -7,16 +7,16 @@ import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-/// Compresses the entries of the log on their way to a far follower, which stores them as they were.
-///
-/// Such a request names a group that does not exist. So a follower that was started again with an older build
-/// refuses it, instead of storing entries that it cannot read.
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
 
+/// Compresses the entries of the log on their way to a far follower, which stores them as they were.
+///
+/// Such a request names a group that does not exist. So a follower that was started again with an older build
+/// refuses it, instead of storing entries that it cannot read.
 final class CompressedEntries {
     private static final RaftGroupIdProto MARK = ProtoUtils.toRaftGroupIdProtoBuilder(
                     RaftGroupId.valueOf(new UUID(0, 1)))

@@ -1,15 +1,15 @@
 package dev.lockstep.consensus.ratis;
 
 import com.github.luben.zstd.Zstd;
-/// Compresses messages for far peers with Zstandard. A compressed message is one byte that says whether the rest is
-/// a frame of Zstandard or the message itself. The native library is loaded when the first far peer appears.
-/// Thread-safe.
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.util.Arrays;
 import org.slf4j.LoggerFactory;
 
+/// Compresses messages for far peers with Zstandard. A compressed message is one byte that says whether the rest is
+/// a frame of Zstandard or the message itself. The native library is loaded when the first far peer appears.
+/// Thread-safe.
 final class Compression {
     private static final byte AS_IT_IS = 0;
     private static final byte ZSTD = 1;

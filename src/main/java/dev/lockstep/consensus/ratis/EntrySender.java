@@ -1,6 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Line;
+import dev.lockstep.line.PeerLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,13 +30,13 @@ final class EntrySender extends GrpcLogAppender {
 
     private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
     private final long term;
-    private final Line line;
+    private final PeerLine line;
     private final UnconfirmedEntries unconfirmed;
     private final SenderDeadlines deadlines;
     private volatile long sentCommitIndex = -1;
     private long entriesSentNanos = System.nanoTime();
 
-    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, Line line) {
+    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerLine line) {
         super(server, leader, follower);
         this.line = line;
         this.unconfirmed = new UnconfirmedEntries(line.entries());

@@ -1,7 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Line;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,13 +14,13 @@ import org.apache.ratis.server.RaftServer;
 final class EntrySenders {
     private final Collection<EntrySender> senders = new ConcurrentLinkedQueue<>();
 
-    private final Lines lines;
+    private final PeerLines lines;
 
-    EntrySenders(Lines lines) {
+    EntrySenders(PeerLines lines) {
         this.lines = lines;
     }
 
-    Line lineTo(RaftPeerId follower) {
+    PeerLine lineTo(RaftPeerId follower) {
         return lines.to(RaftMembers.node(follower));
     }
 

@@ -1,8 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Line;
-/// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
-/// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
+import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Limits;
@@ -19,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
+/// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
+/// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
 final class OwnProposals {
     static final String PROPOSE = RatisConsensus.PREFIX + "offer";
 
@@ -40,8 +40,8 @@ final class OwnProposals {
 
     /// @param entered completes once this node has committed the command as the leader
     CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
-        long millis =
-                LOCAL_TIMEOUT.toMillis() + 1000 * enteredBytes.addAndGet(command.size()) / Line.BYTES_PER_SECOND_MIN;
+        long millis = LOCAL_TIMEOUT.toMillis()
+                + 1000 * enteredBytes.addAndGet(command.size()) / PeerLine.BYTES_PER_SECOND_MIN;
         open.add(entered);
         return entered.orTimeout(millis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
             open.remove(entered);
@@ -77,18 +77,18 @@ final class OwnProposals {
     /// one to its best majority.
     int fittingBytes(NodeId self, NodeId leader, List<NodeId> voters) {
         if (!leader.equals(self)) {
-            return fittingBytes(leader, Line::proposals);
+            return fittingBytes(leader, PeerLine::proposals);
         }
         return voters.stream()
-                .map(one -> one.equals(self) ? Limits.PROPOSAL_CONTENT_BYTES_MAX : fittingBytes(one, Line::entries))
+                .map(one -> one.equals(self) ? Limits.PROPOSAL_CONTENT_BYTES_MAX : fittingBytes(one, PeerLine::entries))
                 .sorted(Comparator.reverseOrder())
                 .skip(voters.size() / 2)
                 .findFirst()
                 .orElse(Limits.PROPOSAL_CONTENT_BYTES_MAX);
     }
 
-    private int fittingBytes(NodeId peer, Function<Line, Window> window) {
-        Line line = port.lines().to(peer);
+    private int fittingBytes(NodeId peer, Function<PeerLine, Window> window) {
+        PeerLine line = port.lines().to(peer);
         return Math.min(
                 Limits.PROPOSAL_CONTENT_BYTES_MAX,
                 line.isFar() ? window.apply(line).bytes() / 2 : Integer.MAX_VALUE);

@@ -1,7 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.PeerCalls;
-import dev.lockstep.line.Line;
+import dev.lockstep.line.PeerLine;
 import dev.lockstep.model.Address;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,9 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
-/// The calls of this node to one peer, over one connection after the other. A peer may be reachable again at any
-/// moment, but gRPC waits up to two minutes before it connects again, and keeps a dead connection for longer. So after
-/// a silence, new calls use a new connection. Calls under way may still complete on the old one. Thread-safe.
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -25,6 +22,9 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
+/// The calls of this node to one peer, over one connection after the other. A peer may be reachable again at any
+/// moment, but gRPC waits up to two minutes before it connects again, and keeps a dead connection for longer. So after
+/// a silence, new calls use a new connection. Calls under way may still complete on the old one. Thread-safe.
 final class PeerChannel {
     /// Ends a call of which no byte is answered although other calls are: its service hangs.
     private static final long HANGING_NANOS = Duration.ofMinutes(3).toNanos();
@@ -33,7 +33,7 @@ final class PeerChannel {
 
     private final ManagedChannel channel;
     private volatile Connection connection = new Connection();
-    private volatile @Nullable Line line;
+    private volatile @Nullable PeerLine line;
 
     PeerChannel(ManagedChannel channel) {
         this.channel = channel;
@@ -59,7 +59,7 @@ final class PeerChannel {
     }
 
     /// From now on, deadlines allow for this line.
-    void runsOver(Line measured) {
+    void runsOver(PeerLine measured) {
         line = measured;
     }
 
@@ -133,7 +133,7 @@ final class PeerChannel {
         }
 
         private Duration allowance(long bytes) {
-            Line known = line;
+            PeerLine known = line;
             return known == null ? Duration.ZERO : known.allowance(bytes);
         }
 
@@ -141,7 +141,7 @@ final class PeerChannel {
             long nowNanos = System.nanoTime();
             receivedNanos = nowNanos;
             used.receivedNanos = nowNanos;
-            Line known = line;
+            PeerLine known = line;
             if (known != null) {
                 known.answered();
             }

@@ -6,8 +6,8 @@ import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.consensus.PeerCalls.Refused;
 import dev.lockstep.consensus.PeerCalls.Target;
-import dev.lockstep.line.Line;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -76,7 +76,7 @@ public final class PeerPort implements PeerCalls {
     private final PeerStreams streams;
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-call-", 0).factory());
-    private final Lines lines;
+    private final PeerLines lines;
     private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private @Nullable Server server;
@@ -85,16 +85,16 @@ public final class PeerPort implements PeerCalls {
     /// @param key    proves the identity of this node; null in a cluster without keys, which runs on this machine
     ///     alone
     /// @param book   the addresses of members that have a key
-    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, Lines lines) {
+    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, PeerLines lines) {
         this(self, listen, PeerBuild.own(self.node()), key, book, lines);
     }
 
     /// Listens on the address of `self`, and takes all peers for near.
     PeerPort(Member self, @Nullable NodeKey key, AddressBook book) {
-        this(self, self.address(), key, book, new Lines(System::nanoTime));
+        this(self, self.address(), key, book, new PeerLines(System::nanoTime));
     }
 
-    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, Lines lines) {
+    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, PeerLines lines) {
         this.address = listen;
         this.lines = lines;
         this.book = book;
@@ -120,7 +120,7 @@ public final class PeerPort implements PeerCalls {
         return address;
     }
 
-    Lines lines() {
+    PeerLines lines() {
         return lines;
     }
 
@@ -259,7 +259,7 @@ public final class PeerPort implements PeerCalls {
 
     private CompletableFuture<Bytes> overLine(Member peer, String method, Bytes request, Duration silenceMax) {
         Target target = Target.of(peer);
-        Line line = lines.to(peer.node());
+        PeerLine line = lines.to(peer.node());
         PeerChannel channel = channel(target);
         channel.runsOver(line);
         PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);

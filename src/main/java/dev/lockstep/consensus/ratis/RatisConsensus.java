@@ -126,13 +126,18 @@ public final class RatisConsensus implements Consensus {
             var _ = write(LogFrame.nothing());
         });
         this.own = new OwnProposals(port, order, new Succession(server, division, timer));
-        machine.onNewLeader(own::leaderHasChanged);
+        LeaderPatience patience = new LeaderPatience(division, port.lines());
+        machine.onNewLeader(() -> {
+            patience.adjust();
+            own.leaderHasChanged();
+        });
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
         ElectionPace pace = new ElectionPace(server, division);
         Periodic.Task upkeep = () -> {
             silent.ask();
             confirmed.remember(division);
             pace.adjust();
+            patience.adjust();
         };
         this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
             // The log of a division that has ended cannot be read. The state machine reports why it has ended.

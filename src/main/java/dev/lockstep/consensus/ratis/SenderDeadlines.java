@@ -1,17 +1,17 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Line;
-/// Lengthens the deadlines of a sender by the time that its bytes may need on a thin line. After its deadline Ratis
-/// 3.3.0 sends entries again, and begins a snapshot anew. It reads these settings once, so reflection finds the
-/// fields. Used by the sender's thread.
+import dev.lockstep.line.PeerLine;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.util.TimeDuration;
 
+/// Lengthens the deadlines of a sender by the time that its bytes may need on a thin line. After its deadline Ratis
+/// 3.3.0 sends entries again, and begins a snapshot anew. It reads these settings once, so reflection finds the
+/// fields. Used by the sender's thread.
 final class SenderDeadlines {
     private final GrpcLogAppender sender;
-    private final Line line;
+    private final PeerLine line;
     private final Field request = field("requestTimeoutDuration");
     private final Field snapshot = field("installSnapshotStreamTimeout");
     private final Field snapshotParts = field("maxOutstandingInstallSnapshots");
@@ -19,7 +19,7 @@ final class SenderDeadlines {
     private final TimeDuration usualSnapshot;
     private final int usualSnapshotParts;
 
-    SenderDeadlines(GrpcLogAppender sender, Line line) {
+    SenderDeadlines(GrpcLogAppender sender, PeerLine line) {
         this.sender = sender;
         this.line = line;
         try {

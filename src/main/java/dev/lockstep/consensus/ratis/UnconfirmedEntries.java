@@ -1,10 +1,10 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.line.Window;
-/// The requests with entries that one follower has not confirmed, as flights of its line's window. Thread-safe.
 import java.util.ArrayDeque;
 import java.util.Deque;
 
+/// The requests with entries that one follower has not confirmed, as flights of its line's window. Thread-safe.
 final class UnconfirmedEntries {
     private final Window window;
     private final Deque<Sent> requests = new ArrayDeque<>();

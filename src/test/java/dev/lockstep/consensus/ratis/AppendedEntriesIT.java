@@ -2,7 +2,7 @@ package dev.lockstep.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class AppendedEntriesIT {
                 new ConfirmedEntries(
                         first,
                         cluster.port(first),
-                        new EntrySenders(new Lines(System::nanoTime)),
+                        new EntrySenders(new PeerLines(System::nanoTime)),
                         LogEnds.read(home),
                         new LostEntries(System::nanoTime)));
     }

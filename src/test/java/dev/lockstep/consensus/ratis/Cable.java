@@ -1,6 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.line.RateLimit;
 import dev.lockstep.model.Address;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class Cable implements AutoCloseable {
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean losesAnswers;
-    private final RateLimit towardsNode = new Lines(System::nanoTime).sending();
+    private final RateLimit towardsNode = new PeerLines(System::nanoTime).sending();
     private final AtomicLong carriedBytes = new AtomicLong();
 
     Cable(Address node) throws IOException {

@@ -6,7 +6,7 @@ import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.ConfirmedEntries.End;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class ConfirmedEntriesIT {
         confirmed = new ConfirmedEntries(
                 members.getFirst(),
                 port,
-                new EntrySenders(new Lines(System::nanoTime)),
+                new EntrySenders(new PeerLines(System::nanoTime)),
                 LogEnds.read(directory),
                 new LostEntries(System::nanoTime));
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;
@@ -112,7 +112,8 @@ final class PeerPortIT {
     }
 
     private static PeerPort port(Member self, PeerBuild build) throws IOException {
-        PeerPort port = new PeerPort(self, self.address(), build, null, new AddressBook(), new Lines(System::nanoTime));
+        PeerPort port =
+                new PeerPort(self, self.address(), build, null, new AddressBook(), new PeerLines(System::nanoTime));
         port.serve("echo", (_, _, request) -> request);
         port.listen();
         return port;

@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.apache.ratis.server.DivisionProperties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-/// The log over a line on which one entry takes longer than the usual deadlines.
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// The log over a line on which one entry takes longer than the usual deadlines.
 final class ThinLineIT {
     private static final int BYTES_PER_SECOND = 64_000;
     private static final int COMMAND_BYTES = 256 << 10;
@@ -90,6 +91,18 @@ final class ThinLineIT {
 
         assertThat(carried(cableTo(leader), follower, text)).isLessThan(COMMAND_BYTES / 4);
         assertThat(carried(cableTo(follower), leader, text)).isLessThan(COMMAND_BYTES / 4);
+    }
+
+    @Test
+    void farFollowerWaitsLongerForItsLeader() {
+        DivisionProperties timeouts = ((RatisConsensus) cluster.log(follower)).division.properties();
+        int usualMillis = timeouts.minRpcTimeoutMs();
+
+        makeFar(follower, leader);
+        cluster.await("it waits longer", () -> timeouts.minRpcTimeoutMs() > usualMillis + 1000);
+
+        cluster.port(follower).lines().to(leader.node()).measured(Duration.ZERO);
+        cluster.await("it waits as before", () -> timeouts.maxRpcTimeoutMs() == 2 * usualMillis);
     }
 
     private void makeFar(Member from, Member to) {

@@ -2,15 +2,15 @@ package dev.lockstep.line;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-/// The line to one peer, as this node has measured it. A peer is *near* or *far* by its round trip. Bytes for a near
-/// one travel as fast as they can; those for a far one are paced and compressed. Thread-safe.
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-public final class Line {
+/// The line to one peer, as this node has measured it. A peer is *near* or *far* by its round trip. Bytes for a near
+/// one travel as fast as they can; those for a far one are paced and compressed. Thread-safe.
+public final class PeerLine {
     /// Half of 256 kbit/s, the thinnest line that is supported: two flows may share it.
     public static final long BYTES_PER_SECOND_MIN = 16_000;
 
@@ -32,7 +32,7 @@ public final class Line {
     private volatile OptionalLong peersRate = OptionalLong.empty();
     private volatile boolean takesCompressed;
 
-    Line(LongSupplier clock, Duration near) {
+    PeerLine(LongSupplier clock, Duration near) {
         this.clock = clock;
         this.nearNanos = near.toNanos();
         this.slowUntilNanos = clock.getAsLong();

@@ -4,7 +4,6 @@ import dev.lockstep.model.NodeId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-/// The lines of one node to all its peers. Thread-safe.
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -12,31 +11,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-public final class Lines {
+/// The lines of one node to all its peers. Thread-safe.
+public final class PeerLines {
     /// The longest round trip to a near peer.
     public static final Duration NEAR = Duration.ofMillis(5);
 
     private final LongSupplier clock;
     private final Duration near;
-    private final Map<NodeId, Line> byPeer = new ConcurrentHashMap<>();
+    private final Map<NodeId, PeerLine> byPeer = new ConcurrentHashMap<>();
     private final RateLimit sending;
     private final RateLimit receiving;
     private volatile OptionalLong lostNanos = OptionalLong.empty();
 
     /// @param clock monotonic, nanoseconds
-    public Lines(LongSupplier clock, Duration near) {
+    public PeerLines(LongSupplier clock, Duration near) {
         this.clock = clock;
         this.near = near;
         this.sending = new RateLimit(clock);
         this.receiving = new RateLimit(clock);
     }
 
-    public Lines(LongSupplier clock) {
+    public PeerLines(LongSupplier clock) {
         this(clock, NEAR);
     }
 
-    public Line to(NodeId peer) {
-        return byPeer.computeIfAbsent(peer, _ -> new Line(clock, near));
+    public PeerLine to(NodeId peer) {
+        return byPeer.computeIfAbsent(peer, _ -> new PeerLine(clock, near));
     }
 
     /// For the contents that this node sends to all far peers together.
@@ -66,16 +66,16 @@ public final class Lines {
 
     /// Orders peers as receivers of contents.
     public List<NodeId> bestReceiverFirst(Collection<NodeId> peers) {
-        return bestFirst(peers, Line::peersRate);
+        return bestFirst(peers, PeerLine::peersRate);
     }
 
     /// Those that were slow lately come last. Near ones come first, in the given order; far ones by their rate. An
     /// unknown rate counts as the best, so that it gets measured.
-    private List<NodeId> bestFirst(Collection<NodeId> peers, Function<Line, OptionalLong> rate) {
+    private List<NodeId> bestFirst(Collection<NodeId> peers, Function<PeerLine, OptionalLong> rate) {
         record Merit(NodeId peer, boolean isSlow, boolean isFar, long rate, Duration roundTrip) {}
         return peers.stream()
                 .map(peer -> {
-                    Line line = to(peer);
+                    PeerLine line = to(peer);
                     return line.isFar()
                             ? new Merit(
                                     peer,
@@ -96,10 +96,11 @@ public final class Lines {
     /// Whether it pays to leave a source for another one that has the content, too.
     ///
     /// @param isLate whether the current source has let this node wait for a second
-    public boolean isBetterSource(NodeId other, NodeId current, boolean isLate) {
-        Line to = to(other);
-        Line from = to(current);
-        if (other.equals(current) || to.isSlow()) {
+    /// @param isLarge whether so much is left that a higher rate makes up for the bytes under way
+    public boolean isBetterSource(NodeId other, NodeId current, boolean isLate, boolean isLarge) {
+        PeerLine to = to(other);
+        PeerLine from = to(current);
+        if (other.equals(current) || to.isSlow() || to.contents().isStalled()) {
             return false;
         }
         if (!from.isFar()) {
@@ -108,6 +109,6 @@ public final class Lines {
         OptionalLong rate = from.contents().rate();
         return !to.isFar()
                 || from.contents().isStalled()
-                || (rate.isPresent() && to.contents().rate().orElse(Long.MAX_VALUE) / 2 > rate.getAsLong());
+                || (isLarge && rate.isPresent() && to.contents().rate().orElse(Long.MAX_VALUE) / 2 > rate.getAsLong());
     }
 }

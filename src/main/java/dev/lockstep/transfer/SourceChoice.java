@@ -1,13 +1,7 @@
 package dev.lockstep.transfer;
 
-import dev.lockstep.line.Line;
-/// Chooses the peers from which a content is fetched: near before far, and fast before slow. Of several nodes that are
-/// near each other, one fetches a content over the far line, and the others take it from that one. Thread-safe; calls
-/// block.
-///
-/// @param voters  including this node, if it is one
-/// @param readers including this node, if it is one
-import dev.lockstep.line.Lines;
+import dev.lockstep.line.PeerLine;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.NodeId;
@@ -23,13 +17,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-record Sources(
+/// Chooses the peers from which a content is fetched: near before far, and fast before slow. Of several nodes that are
+/// near each other, one fetches a content over the far line, and the others take it from that one. Thread-safe; calls
+/// block.
+///
+/// @param voters  including this node, if it is one
+/// @param readers including this node, if it is one
+record SourceChoice(
         NodeId self,
         Supplier<List<NodeId>> voters,
         Supplier<Optional<NodeId>> witness,
         Supplier<List<NodeId>> readers,
         PeerLink link,
-        Lines lines,
+        PeerLines lines,
         Turns turns) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -92,7 +92,7 @@ record Sources(
                 .filter(gateway -> isStagedAt(gateway, content, path, farSource));
     }
 
-    private static boolean isNeighbour(Line line) {
+    private static boolean isNeighbour(PeerLine line) {
         return line.roundTrip().isPresent() && !line.isFar() && !line.isSlow();
     }
 
@@ -112,7 +112,8 @@ record Sources(
         return holderAmong(
                 content,
                 ranked(voters.get()).stream()
-                        .filter(other -> lines.isBetterSource(other, current, isLate))
+                        .filter(other -> lines.isBetterSource(
+                                other, current, isLate, content.sizeBytes() > Transfer.LARGE_BYTES / 4))
                         .toList());
     }
 
@@ -122,7 +123,7 @@ record Sources(
                 .map(peer -> link.call(peer, Transfer.HAS, question, ASK_TIMEOUT))
                 .toList();
         for (int i = 0; i < peers.size(); i++) {
-            Line line = lines.to(peers.get(i));
+            PeerLine line = lines.to(peers.get(i));
             try {
                 Bytes answer = Transfer.await(answers.get(i), ASK_TIMEOUT.plus(line.allowance(0)));
                 if (Messages.decode(Wire.HasAnswer.parser(), answer)

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class LinesTest {
+final class PeerLinesTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
 
     private long nowNanos;
-    private final Lines lines = new Lines(() -> nowNanos);
+    private final PeerLines lines = new PeerLines(() -> nowNanos);
 
     private void far(NodeId peer, int bytesPerSecond) {
         lines.to(peer).measured(Duration.ofMillis(30));
@@ -26,7 +26,7 @@ final class LinesTest {
 
     @Test
     void oneShortRoundTripMakesAPeerNear() {
-        Line line = lines.to(A);
+        PeerLine line = lines.to(A);
         line.measured(Duration.ofMillis(200));
         assertThat(line.isFar()).isTrue();
 
@@ -58,15 +58,18 @@ final class LinesTest {
     void sourceIsLeftOnlyForAClearlyBetterOne() {
         far(A, 100_000);
         far(B, 150_000);
-        assertThat(lines.isBetterSource(B, A, true)).isFalse();
-        assertThat(lines.isBetterSource(C, A, false)).isTrue();
-        assertThat(lines.isBetterSource(A, C, true))
+        assertThat(lines.isBetterSource(B, A, true, true)).isFalse();
+        assertThat(lines.isBetterSource(C, A, false, true)).isTrue();
+        assertThat(lines.isBetterSource(A, C, true, true))
                 .as("a far one for a near one")
                 .isFalse();
 
         far(B, 300_000);
 
-        assertThat(lines.isBetterSource(B, A, false)).isTrue();
+        assertThat(lines.isBetterSource(B, A, false, true)).isTrue();
+        assertThat(lines.isBetterSource(B, A, false, false))
+                .as("for a small content")
+                .isFalse();
     }
 
     @Test
