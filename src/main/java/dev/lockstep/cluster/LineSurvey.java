@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -158,7 +158,7 @@ public final class LineSurvey {
     }
 
     private void placeLeader(ConsensusStatus status) {
-        SortedMap<NodeId, Duration> fit = new TreeMap<>();
+        NavigableMap<NodeId, Duration> fit = new TreeMap<>();
         for (ConsensusStatus.Peer peer : status.peers()) {
             Duration reach = reaches.get(peer.node());
             if (reach != null && peer.matchIndex() >= committedBefore) {

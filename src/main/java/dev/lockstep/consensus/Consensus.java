@@ -1,7 +1,6 @@
 package dev.lockstep.consensus;
 
 import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Limits;
 import dev.lockstep.model.Member;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,9 +15,9 @@ public interface Consensus extends AutoCloseable {
     ///     leaves open whether the command is in the log: the caller proposes it again
     CompletableFuture<Long> propose(Bytes command);
 
-    /// How many bytes of contents a command should have now, so that a few commands fill the line and no more.
-    default int fittingBytes() {
-        return Limits.PROPOSAL_CONTENT_BYTES_MAX;
+    /// The window of the far line that a proposal has to cross now, in bytes; 0 if it crosses none.
+    default int windowBytes() {
+        return 0;
     }
 
     /// @return an index at or above everything committed before the call; fails without a quorum

@@ -4,8 +4,8 @@ import dev.lockstep.model.NodeId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 /// Decides where the leader belongs. A commit takes the round trip from the leader to the farthest member of its
 /// nearest majority: the leader's *reach*. Used by one thread.
@@ -31,7 +31,7 @@ public final class LeaderChoice {
     /// @param reaches of the servers that answer and are up to date, the leader included
     /// @param wanted  the leader that an administrator has chosen
     /// @return the server that is to lead from now on; empty if the leader stays
-    public Optional<NodeId> next(NodeId leader, SortedMap<NodeId, Duration> reaches, Optional<NodeId> wanted) {
+    public Optional<NodeId> next(NodeId leader, NavigableMap<NodeId, Duration> reaches, Optional<NodeId> wanted) {
         Optional<NodeId> best = wanted.filter(one -> one.equals(leader) || reaches.containsKey(one))
                 .or(() -> nearer(leader, reaches))
                 .filter(one -> !one.equals(leader));
@@ -41,7 +41,7 @@ public final class LeaderChoice {
     }
 
     /// Only a clear gain counts. The first by name wins, so that equally near servers do not take turns.
-    private static Optional<NodeId> nearer(NodeId leader, SortedMap<NodeId, Duration> reaches) {
+    private static Optional<NodeId> nearer(NodeId leader, NavigableMap<NodeId, Duration> reaches) {
         Duration own = reaches.getOrDefault(leader, Duration.ZERO);
         return reaches.entrySet().stream()
                 .filter(one ->

@@ -23,6 +23,7 @@ public final class Window {
     private final LongSupplier clock;
     private final LongSupplier roundTripNanos;
     private long underWayBytes;
+    private int flights;
     private long deliveredBytes;
     private long movedNanos;
     /// The rate is the highest sample of this period and the one before, in bytes a second.
@@ -48,6 +49,7 @@ public final class Window {
         long nowNanos = clock.getAsLong();
         movedNanos = underWayBytes == 0 ? nowNanos : movedNanos;
         underWayBytes += bytes;
+        flights++;
         return new Flight(bytes, nowNanos, deliveredBytes, underWayBytes > bytes() / 2);
     }
 
@@ -69,10 +71,14 @@ public final class Window {
     /// Frees the room of a flight, whether or not it has arrived.
     public synchronized void end(Flight flight) {
         underWayBytes -= flight.bytes();
+        flights--;
     }
 
+    /// One flight may be larger than the window. A second one may follow it if the pause of a round trip between
+    /// them would waste more than a tenth of the line.
     public synchronized boolean hasRoom() {
-        return underWayBytes < bytes();
+        double roundTripBytes = (double) Math.max(highest, highestBefore) * roundTripNanos.getAsLong() / SECOND;
+        return underWayBytes < bytes() || (flights == 1 && underWayBytes < 10 * roundTripBytes);
     }
 
     /// The size of the window.

@@ -56,9 +56,9 @@ public final class NodeLines {
         return survey;
     }
 
-    /// See [Transfer#movedBytes].
-    public long movedBytes() {
-        return transfer.movedBytes();
+    /// See [Transfer#fetchedBytes].
+    public long fetchedBytes() {
+        return transfer.fetchedBytes();
     }
 
     /// Whether a call with files has ended in silence lately.

@@ -114,6 +114,21 @@ record ClusterFacts(
                 .orElse(0);
     }
 
+    /// Whether changes have waited on a member for a minute while no byte has moved. A file that waits for its writer
+    /// does not count, nor do calls that are lost because a member is away.
+    boolean isStalled(MemberFacts member) {
+        boolean isSending = members.stream()
+                .flatMap(other -> other.report().getIncomingList().stream())
+                .anyMatch(incoming -> incoming.getSource().equals(member.node()));
+        boolean losesCalls = member.report().getIsCallingInVain()
+                && !isSending
+                && members.stream().allMatch(other -> other.isAnswering() || isReader(other));
+        return member.isStill()
+                && members.stream()
+                        .anyMatch(other -> other.isAnswering() && other.report().getHasQuorum())
+                && (member.report().getAppliedIndex() < committed() || losesCalls);
+    }
+
     /// Members that count as answering but missed the last call.
     List<MemberFacts> late() {
         // A view that has waited for one member is late itself.

@@ -127,7 +127,7 @@ public final class ClusterOverview implements AutoCloseable {
 
     private Wire.NodeReport ownReport(NodeStatus status) {
         return OwnReport.of(status, failingHooks()).toBuilder()
-                .setMovedBytes(node.lines().movedBytes())
+                .setFetchedBytes(node.lines().fetchedBytes())
                 .setIsCallingInVain(node.lines().isCallingInVain())
                 .build();
     }

@@ -19,7 +19,7 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
             return new MemberCondition(
                     Tone.OFF, "no answer for " + since, behind == 0 ? null : Words.count(behind, "change") + " behind");
         }
-        if (member.isStalled(cluster.committed()) && cluster.hasQuorum()) {
+        if (cluster.isStalled(member)) {
             return new MemberCondition(
                     Tone.LATER,
                     "changes wait",

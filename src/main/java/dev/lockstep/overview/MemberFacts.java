@@ -49,11 +49,10 @@ record MemberFacts(
     /// @param stillMillis for how long its reports have shown work and no progress
     record Motion(boolean isSlow, long stillMillis) {}
 
-    /// Whether changes have waited for a minute while no byte has moved, for no reason that the member knows.
-    boolean isStalled(long committed) {
+    /// Whether it has had work and made no progress for a minute, for no reason that it knows.
+    boolean isStill() {
         boolean isExplained = isFull() || isRefused() || isHalted() || report.getNoRoom() > 0;
-        boolean waits = report.getAppliedIndex() < committed || (left() > 0 && report.getIsCallingInVain());
-        return isAnswering && hasReported() && !isExplained && waits && motion.stillMillis() > STALLED_MILLIS;
+        return isAnswering && hasReported() && !isExplained && motion.stillMillis() > STALLED_MILLIS;
     }
 
     /// With all other texts of the report replaced, because the verdict quotes them.

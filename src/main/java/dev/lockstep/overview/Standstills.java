@@ -23,7 +23,7 @@ final class Standstills {
         // Small changes may pass while a file waits. They count only for a member that lacks commits.
         List<Long> progress = List.of(
                 report.getStartedMillis(),
-                report.getMovedBytes(),
+                report.getFetchedBytes(),
                 report.getIsCallingInVain() && report.getAppliedIndex() >= committed ? 0 : report.getAppliedIndex());
         Since since = byMember.merge(
                 member,

@@ -82,8 +82,7 @@ public record Verdict(
                         && member.report().getRefused() > member.report().getNoHolders())
                 .forEach(member -> found.add(refused(member)));
         facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
-        facts.those(member -> facts.hasQuorum() && member.isStalled(facts.committed()))
-                .forEach(member -> found.add(stalled(member, facts)));
+        facts.those(facts::isStalled).forEach(member -> found.add(stalled(member, facts)));
         working(facts, found);
         found.add(calm(facts));
         // The sort is stable: among equally urgent findings the first one wins.

@@ -117,7 +117,7 @@ final class OpenProposals implements TurnTaker {
         this.proposer = new Proposer(
                 parts.node(),
                 parts.incarnation(),
-                new Proposer.Cluster(parts.cluster(), parts.fittingBytes()),
+                new Proposer.Cluster(parts.cluster(), parts.windowBytes()),
                 parts.encoder(),
                 loop,
                 parts.clock(),

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// Answers the calls of peers for contents. Thread-safe.
@@ -39,7 +38,7 @@ final class ContentCalls {
     private final ContentStore store;
     private final Turns turns;
     private final PeerLines lines;
-    private final AtomicLong sentBytes = new AtomicLong();
+
     private final Fetcher fetcher;
     private final Predicate<Digest> isClaimed;
     private final Map<Wire.Cut, CompletableFuture<Bytes>> cuts = new LinkedHashMap<>() {
@@ -66,7 +65,7 @@ final class ContentCalls {
     /// Answers a call whose method begins with [Transfer#PREFIX].
     Bytes serve(String method, Bytes request, boolean isFar) throws IOException {
         return switch (method) {
-            case Transfer.FETCH -> sent(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);
+            case Transfer.FETCH -> limited(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);
             case Transfer.CUT -> serveCut(Messages.decode(Wire.Cut.parser(), request));
             case Transfer.STAGE -> serveStage(Messages.decode(Wire.Stage.parser(), request));
             case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
@@ -74,17 +73,13 @@ final class ContentCalls {
             case Transfer.DATA -> serveData(new Digest(request));
             case Transfer.STREAMS -> TAKES_PARCELS;
             case Turns.TURN -> turns.grant(new Digest(request));
-            case Transfer.TOGETHER -> sent(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
+            case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw new IOException("no such call: " + method);
         };
     }
 
-    long sentBytes() {
-        return sentBytes.get();
-    }
+    private Bytes limited(Bytes answer, boolean isFar) throws IOException {
 
-    private Bytes sent(Bytes answer, boolean isFar) throws IOException {
-        sentBytes.addAndGet(answer.size());
         if (isFar) {
             try {
                 Thread.sleep(lines.sending().take(answer.size()));

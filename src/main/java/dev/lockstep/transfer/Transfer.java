@@ -251,9 +251,9 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return List.copyOf(receiving.values());
     }
 
-    /// The bytes that this node has fetched or has let peers fetch by calls, since its start.
-    public long movedBytes() {
-        return pulls.receivedBytes() + calls.sentBytes();
+    /// The bytes that this node has fetched since its start.
+    public long fetchedBytes() {
+        return pulls.receivedBytes();
     }
 
     private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {

@@ -6,8 +6,8 @@ import dev.lockstep.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ final class LeaderChoiceTest {
     private static final NodeId OFFICE2 = new NodeId("office2");
 
     private final LeaderChoice choice = new LeaderChoice();
-    private final SortedMap<NodeId, Duration> reaches =
+    private final NavigableMap<NodeId, Duration> reaches =
             new TreeMap<>(Map.of(BRANCH, Duration.ofMillis(30), OFFICE1, Duration.ofMillis(2), OFFICE2, Duration.ZERO));
 
     private Optional<NodeId> afterEnoughRounds(NodeId leader, Optional<NodeId> wanted) {

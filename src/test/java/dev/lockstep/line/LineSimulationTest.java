@@ -133,6 +133,15 @@ final class LineSimulationTest {
     }
 
     @Test
+    void largeFlightsFollowEachOtherWhereAPauseWouldCount() {
+        partBytes = 256 << 10;
+        open(10_000, 100, 0);
+        double _ = run(10);
+
+        assertThat(run(60)).isGreaterThan(0.95);
+    }
+
+    @Test
     void lineThatCarriesNothingIsStalled() {
         open(10_000, 30, 0);
         double _ = run(5);

@@ -23,7 +23,7 @@ final class StandstillsTest {
         assertThat(stillAt(100)).isZero();
         assertThat(stillAt(130)).isEqualTo(30);
 
-        report.setMovedBytes(1);
+        report.setFetchedBytes(1);
 
         assertThat(stillAt(140)).isZero();
         assertThat(stillAt(145)).isEqualTo(5);

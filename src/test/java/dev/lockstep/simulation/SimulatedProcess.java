@@ -119,7 +119,7 @@ final class SimulatedProcess {
                 store,
                 transfer(),
                 consensus::propose,
-                consensus::fittingBytes,
+                () -> simulation.hasTwoSites() ? 64 << 10 : 0,
                 proposal -> CommandCodec.encode(new Command.Propose(proposal)),
                 (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
                 task -> later(simulation.upTo(READING_TAKES_MAX), () -> read(task)),

@@ -104,6 +104,10 @@ final class Simulation {
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
+    boolean hasTwoSites() {
+        return setting.hasTwoSites();
+    }
+
     /// The lines of a process that has just started.
     PeerLines linesOf(NodeId self) {
         PeerLines lines = new PeerLines(time::nowNanos);

@@ -3,7 +3,6 @@ package dev.lockstep.consensus.ratis;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Limits;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import java.io.IOException;
@@ -25,6 +24,8 @@ final class OwnProposals {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
     /// A node that stops leading may never answer.
     private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int NEAR = Integer.MAX_VALUE;
 
     private final PeerPort port;
     private final ProposalOrder order;
@@ -73,24 +74,22 @@ final class OwnProposals {
         open.forEach(call -> call.completeExceptionally(new IOException("another node leads")));
     }
 
-    /// Half the window of the line that a proposal has to cross: that to the leader, or, on the leader, the thinnest
-    /// one to its best majority.
-    int fittingBytes(NodeId self, NodeId leader, List<NodeId> voters) {
-        if (!leader.equals(self)) {
-            return fittingBytes(leader, PeerLine::proposals);
-        }
-        return voters.stream()
-                .map(one -> one.equals(self) ? Limits.PROPOSAL_CONTENT_BYTES_MAX : fittingBytes(one, PeerLine::entries))
-                .sorted(Comparator.reverseOrder())
-                .skip(voters.size() / 2)
-                .findFirst()
-                .orElse(Limits.PROPOSAL_CONTENT_BYTES_MAX);
+    /// See [RatisConsensus#windowBytes]. The line is that to the leader, or, on the leader, the thinnest one to its
+    /// best majority.
+    int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
+        int bytes = leader.equals(self)
+                ? voters.stream()
+                        .map(one -> one.equals(self) ? NEAR : windowBytes(one, PeerLine::entries))
+                        .sorted(Comparator.reverseOrder())
+                        .skip(voters.size() / 2)
+                        .findFirst()
+                        .orElse(NEAR)
+                : windowBytes(leader, PeerLine::proposals);
+        return bytes == NEAR ? 0 : bytes;
     }
 
-    private int fittingBytes(NodeId peer, Function<PeerLine, Window> window) {
+    private int windowBytes(NodeId peer, Function<PeerLine, Window> window) {
         PeerLine line = port.lines().to(peer);
-        return Math.min(
-                Limits.PROPOSAL_CONTENT_BYTES_MAX,
-                line.isFar() ? window.apply(line).bytes() / 2 : Integer.MAX_VALUE);
+        return line.isFar() ? window.apply(line).bytes() : NEAR;
     }
 }

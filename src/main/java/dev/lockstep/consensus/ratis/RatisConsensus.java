@@ -294,13 +294,11 @@ public final class RatisConsensus implements Consensus {
     }
 
     @Override
-    public int fittingBytes() {
+    public int windowBytes() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         List<NodeId> voters =
                 peers().stream().map(peer -> RaftMembers.node(peer.getId())).toList();
-        return leader == null
-                ? Limits.PROPOSAL_CONTENT_BYTES_MAX
-                : own.fittingBytes(config.self().node(), RaftMembers.node(leader), voters);
+        return leader == null ? 0 : own.windowBytes(config.self().node(), RaftMembers.node(leader), voters);
     }
 
     @Override

@@ -1,0 +1,69 @@
+package dev.lockstep.propose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ProposerTest {
+    private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final List<CompletableFuture<Long>> sent = new ArrayList<>();
+    private int windowBytes;
+    private final Proposer proposer = new Proposer(
+            new NodeId("branch"),
+            1,
+            new Proposer.Cluster(this::send, () -> windowBytes),
+            _ -> Bytes.EMPTY,
+            Runnable::run,
+            () -> 1,
+            InstantSource.fixed(Instant.EPOCH));
+
+    private CompletableFuture<Long> send(Bytes command) {
+        sent.add(new CompletableFuture<>());
+        return sent.getLast();
+    }
+
+    private void fill() {
+        while (proposer.hasRoom()) {
+            proposer.propose(proposer.next(), Bytes.wrap(new byte[proposer.fittingBytes()]));
+        }
+    }
+
+    @Test
+    void commitThatIsStillOnItsWayHereIsNotProposedAgain() {
+        proposer.propose(proposer.next(), Bytes.utf8("a change"));
+        sent.getFirst().complete(7L);
+
+        for (int minute = 1; minute < 4; minute++) {
+            proposer.step(minute * MINUTE_NANOS, 6);
+        }
+        assertThat(sent).hasSize(1);
+
+        proposer.step(4 * MINUTE_NANOS, 7);
+        proposer.step(5 * MINUTE_NANOS, 7);
+        assertThat(sent).as("passed without an outcome").hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,4", "100000,8"})
+    void answeredProposalsLeaveRoomOnAFarLine(int window, int proposals) {
+        windowBytes = window;
+        fill();
+        assertThat(sent).hasSize(4);
+
+        sent.forEach(answer -> answer.complete(7L));
+        fill();
+
+        assertThat(sent).hasSize(proposals);
+    }
+}
