@@ -23,8 +23,9 @@ final class FetchQueue {
     private final Window window;
     private final RateLimit limit;
     private final Semaphore places = new Semaphore(CONTENTS_MAX, true);
-    private final Queue<Ticket> waiting = new PriorityQueue<>(
-            Comparator.<Ticket>comparingLong(one -> one.contentBytes).thenComparingLong(one -> one.number));
+    private final Queue<Ticket> waiting = new PriorityQueue<>(Comparator.<Ticket>comparingLong(one -> one.rank.bytes())
+            .thenComparingLong(one -> one.rank.number())
+            .thenComparingLong(one -> one.number));
     private long issued;
 
     FetchQueue(Window window, RateLimit limit) {
@@ -36,13 +37,20 @@ final class FetchQueue {
         return places;
     }
 
-    /// @param contentBytes the size of the whole content
-    /// @param bytes        of the answer
+    /// The place of all calls for one content. Of equally large contents one is finished before the next begins.
+    record Rank(long bytes, long number) {}
+
+    /// @param bytes all that will be fetched of the content
+    synchronized Rank rank(long bytes) {
+        return new Rank(bytes, issued++);
+    }
+
+    /// @param bytes of the answer
     /// @return must be closed when the answer has been used, or is not wanted any more
-    Ticket add(long contentBytes, int bytes, Supplier<CompletableFuture<Bytes>> call) {
+    Ticket add(Rank rank, int bytes, Supplier<CompletableFuture<Bytes>> call) {
         Ticket ticket;
         synchronized (this) {
-            ticket = new Ticket(contentBytes, issued++, bytes, call);
+            ticket = new Ticket(rank, issued++, bytes, call);
             waiting.add(ticket);
         }
         admit();
@@ -64,7 +72,7 @@ final class FetchQueue {
 
     /// One call.
     final class Ticket implements AutoCloseable {
-        private final long contentBytes;
+        private final Rank rank;
         private final long number;
         private final int bytes;
         private final Supplier<CompletableFuture<Bytes>> call;
@@ -72,8 +80,8 @@ final class FetchQueue {
         /// Guarded by the queue.
         private Window.@Nullable Flight flight;
 
-        private Ticket(long contentBytes, long number, int bytes, Supplier<CompletableFuture<Bytes>> call) {
-            this.contentBytes = contentBytes;
+        private Ticket(Rank rank, long number, int bytes, Supplier<CompletableFuture<Bytes>> call) {
+            this.rank = rank;
             this.number = number;
             this.bytes = bytes;
             this.call = call;

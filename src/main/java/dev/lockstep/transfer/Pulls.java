@@ -237,16 +237,17 @@ final class Pulls {
 
     private final class Paced implements Carrier {
         private final Stretch stretch;
+        private final FetchQueue.Rank rank;
         private final Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
 
         private Paced(Stretch stretch) {
             this.stretch = stretch;
+            this.rank = queue(stretch.source()).rank(stretch.to() - stretch.from());
         }
 
         @Override
         public Answer ask(long offset, int length) {
-            FetchQueue.Ticket ticket = queue(stretch.source())
-                    .add(stretch.to() - stretch.from(), length, () -> fetch(stretch, offset, length));
+            FetchQueue.Ticket ticket = queue(stretch.source()).add(rank, length, () -> fetch(stretch, offset, length));
             open.addLast(ticket);
             return new Called(ticket.answer(), () -> open.removeFirst().close());
         }
@@ -274,7 +275,7 @@ final class Pulls {
                     bytes += Math.toIntExact(contents.get(to++).sizeBytes());
                 }
                 List<Content.File> some = contents.subList(from, to);
-                open.addLast(queue(source).add(0, bytes, () -> together(source, some)));
+                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, some)));
             }
             while (!open.isEmpty()) {
                 take(open.getFirst().answer(), found);

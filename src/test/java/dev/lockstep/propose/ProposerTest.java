@@ -55,11 +55,11 @@ final class ProposerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,4", "100000,8"})
-    void answeredProposalsLeaveRoomOnAFarLine(int window, int proposals) {
+    @CsvSource({"0,4,4", "100000,5,10"})
+    void answeredProposalsLeaveRoomOnAFarLine(int window, int atOnce, int proposals) {
         windowBytes = window;
         fill();
-        assertThat(sent).hasSize(4);
+        assertThat(sent).hasSize(atOnce);
 
         sent.forEach(answer -> answer.complete(7L));
         fill();

@@ -185,9 +185,9 @@ final class SitesTest {
             return answer;
         };
 
-        FetchQueue.Ticket first = queue.add(BYTES, window.bytes(), call.apply("video 1"));
-        FetchQueue.Ticket _ = queue.add(BYTES, window.bytes(), call.apply("video 2"));
-        FetchQueue.Ticket _ = queue.add(40_000, 40_000, call.apply("letter"));
+        FetchQueue.Ticket first = queue.add(queue.rank(BYTES), window.bytes(), call.apply("video 1"));
+        FetchQueue.Ticket _ = queue.add(queue.rank(BYTES), window.bytes(), call.apply("video 2"));
+        FetchQueue.Ticket _ = queue.add(queue.rank(40_000), 40_000, call.apply("letter"));
         assertThat(started).containsExactly("video 1");
         answer.complete(Bytes.EMPTY);
         first.close();
