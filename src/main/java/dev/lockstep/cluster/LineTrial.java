@@ -40,7 +40,8 @@ public record LineTrial(
             return of(peer, "nothing", line, null, null);
         }
         // The first call may wait behind a large packet. The second one then has a new connection.
-        if (!isAnswered(questions, peer) && !isAnswered(questions, peer)) {
+        boolean isFirstAnswered = isAnswered(questions, peer);
+        if (!isFirstAnswered && !isAnswered(questions, peer)) {
             return of(peer, "nothing", line, null, null);
         }
         try {

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,15 @@ final class PrunerTest {
         index = RocksIndexStore.open(directory.resolve("index"));
         disk = new SmallDisk(state, 1L << 40);
         store = new ContentStore(disk.root(), folder, new FolderIndex(index));
+        // The clock of files lags by up to a tick. A content from before the opening would count as one of an earlier
+        // run.
+        Instant opened = Instant.now();
+        Path probe = directory.resolve("probe");
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> Files.getLastModifiedTime(Files.writeString(probe, "now"))
+                        .toInstant()
+                        .isAfter(opened));
     }
 
     @AfterEach

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,8 @@ final class OwnProposals {
     private final PeerPort port;
     private final ProposalOrder order;
     private final Succession succession;
-    private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+    private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+    private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong enteredBytes = new AtomicLong();
 
     OwnProposals(PeerPort port, ProposalOrder order, Succession succession) {
@@ -43,9 +44,10 @@ final class OwnProposals {
     CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
         long millis = LOCAL_TIMEOUT.toMillis()
                 + 1000 * enteredBytes.addAndGet(command.size()) / PeerLine.BYTES_PER_SECOND_MIN;
-        open.add(entered);
+        long number = numbers.incrementAndGet();
+        open.put(number, entered);
         return entered.orTimeout(millis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
-            open.remove(entered);
+            var _ = open.remove(number);
             enteredBytes.addAndGet(-command.size());
         });
     }
@@ -55,9 +57,10 @@ final class OwnProposals {
         Window window = port.lines().to(leader.node()).proposals();
         Window.Flight flight = window.begin(command.size());
         CompletableFuture<Bytes> call = port.carry(leader, PROPOSE, proposal.frame(), SILENCE_MAX);
-        open.add(call);
+        long number = numbers.incrementAndGet();
+        open.put(number, call);
         return call.whenComplete((_, failure) -> {
-                    open.remove(call);
+                    var _ = open.remove(number);
                     window.end(flight);
                     if (failure == null) {
                         window.arrived(flight);
@@ -71,7 +74,7 @@ final class OwnProposals {
 
     /// A leader that has fallen silent answers no more, and the next one can take these proposals at once.
     void leaderHasChanged() {
-        open.forEach(call -> call.completeExceptionally(new IOException("another node leads")));
+        open.values().forEach(call -> call.completeExceptionally(new IOException("another node leads")));
     }
 
     /// See [RatisConsensus#windowBytes]. The line is that to the leader, or, on the leader, the thinnest one to its

@@ -150,7 +150,7 @@ final class PeerChannel {
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo stream, Metadata headers) {
             return new ClientStreamTracer() {
-                /// Called for each piece of a message.
+                // Called for each piece of a message.
                 @Override
                 public void inboundWireSize(long bytes) {
                     received();
