@@ -3,6 +3,7 @@ package dev.lockstep.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -54,6 +55,8 @@ final class ParcelsTest {
     private final Set<NodeId> older = new HashSet<>();
     private final Set<NodeId> silent = new HashSet<>();
     private final Set<NodeId> dead = new HashSet<>();
+    /// No pause ends, so that a busy machine makes no peer slow.
+    private Executor afterPause = _ -> {};
 
     private void start(int count) throws IOException {
         for (int i = 1; i <= count; i++) {
@@ -61,15 +64,12 @@ final class ParcelsTest {
             Side side = new Side(home.resolve(id.value()));
             nodes.add(id);
             sides.put(id, side);
-            transfers.put(
-                    id,
-                    new Transfer(
-                            id,
-                            () -> nodes,
-                            Optional::empty,
-                            (peer, method, request, _) -> call(peer, method, request),
-                            peer -> open(peer),
-                            side.store));
+            PeerLink link = (peer, method, request, _) -> call(peer, method, request);
+            Transfer.Reach reach =
+                    new Transfer.Reach(() -> nodes, Optional::empty, link, new PeerLines(System::nanoTime));
+            Transfer.Threads real = Transfer.Threads.virtual();
+            Transfer.Threads threads = new Transfer.Threads(real.workers(), afterPause, real.stop());
+            transfers.put(id, new Transfer(id, reach, Optional.of(this::open), side.store, threads));
         }
     }
 
@@ -191,6 +191,7 @@ final class ParcelsTest {
 
     @Test
     void contentThatTooFewCanTakeIsRefused() throws IOException {
+        afterPause = Runnable::run;
         start(3);
         dead.add(node(2));
         dead.add(node(3));
@@ -254,6 +255,7 @@ final class ParcelsTest {
 
     @Test
     void contentThatChangedMeanwhileIsNotDurable() throws IOException {
+        afterPause = Runnable::run;
         start(3);
         List<Content.File> contents = save(3);
         Files.write(home.resolve("node1/folder/f1"), bytes(BYTES));
