@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The log over a line on which one entry takes longer than the usual deadlines.
 final class ThinLineIT {
-    private static final int BYTES_PER_SECOND = 64_000;
+    private static final int BYTES_PER_SECOND = 40_000;
     private static final int COMMAND_BYTES = 256 << 10;
 
     @TempDir
@@ -33,7 +33,8 @@ final class ThinLineIT {
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);
         cables = cluster.layCables();
-        cluster.beSilentFor(Duration.ofSeconds(20));
+        // Heartbeats overtake a slow entry, and a busy machine causes no election.
+        cluster.beSilentFor(Duration.ofSeconds(5));
         cluster.startUntilOneLeads();
         cluster.proposeToAll("first");
         leader = cluster.leader();
@@ -63,6 +64,8 @@ final class ThinLineIT {
         long before = cable.carriedBytes();
         long index = cluster.ended("the proposal", cluster.log(proposer).propose(command))
                 .join();
+        cluster.await("the follower has it", () -> cluster.state(follower).appliedIndex() >= index);
+        // This entry arrives behind any repetition.
         cluster.proposeToAll("after " + index);
         assertThat(cluster.state(follower).tape())
                 .isEqualTo(cluster.state(leader).tape());
