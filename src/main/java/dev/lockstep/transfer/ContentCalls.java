@@ -79,7 +79,6 @@ final class ContentCalls {
     }
 
     private Bytes limited(Bytes answer, boolean isFar) throws IOException {
-
         if (isFar) {
             try {
                 Thread.sleep(lines.sending().take(answer.size()));
