@@ -1,6 +1,7 @@
 package dev.lockstep.materialize;
 
 import dev.lockstep.folder.DirectoryItem;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Location;
@@ -52,6 +53,34 @@ public record Locations(Disk disk, FolderRoot folder) {
     public @Nullable RelativePath path(Spot spot) {
         Location location = of(spot);
         return location == null ? null : location.path();
+    }
+
+    interface Action {
+        StepResult run(Location at) throws IOException;
+    }
+
+    /// Runs a step at a spot, and turns a failure into its result.
+    StepResult act(Spot spot, Action action) {
+        Location at = of(spot);
+        if (at == null) {
+            return new StepResult.Changed(RelativePath.ROOT);
+        }
+        String obstacle = obstacle(spot);
+        return obstacle == null ? act(at, action) : new StepResult.Refused(at.path(), obstacle);
+    }
+
+    static StepResult act(Location at, Action action) {
+        try {
+            return action.run(at);
+        } catch (FolderException refused) {
+            return switch (refused.errno()) {
+                case EXISTS, NOT_FOUND, NOT_DIRECTORY, IS_DIRECTORY, NOT_REGULAR, LOOP ->
+                    new StepResult.Changed(at.path());
+                default -> new StepResult.Refused(at.path(), refused.reason());
+            };
+        } catch (IOException refused) {
+            return new StepResult.Refused(at.path(), String.valueOf(refused.getMessage()));
+        }
     }
 
     /// Whether a directory holds only files that are never replicated, such as sockets.
