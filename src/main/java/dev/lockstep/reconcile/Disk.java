@@ -19,4 +19,7 @@ public interface Disk {
     /// elsewhere, and directories may seem to contain each other: only content, attributes and new names are
     /// planned.
     boolean isComplete();
+
+    /// Like [#isComplete], except that files which were saved may not be read yet.
+    boolean areRenamesKnown();
 }

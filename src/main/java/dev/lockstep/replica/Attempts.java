@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import java.util.Set;
+import java.util.HashSet;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import java.util.Comparator;
@@ -23,6 +25,10 @@ final class Attempts {
     private final Map<Object, Attempt> failed = new HashMap<>();
     /// The time of the first problem of each step. Newer revisions of the entry do not change it.
     private final Map<Object, Long> explainedNanos = new HashMap<>();
+    /// In this pass; and in this one or the last.
+    private final Set<Object> held = new HashSet<>();
+
+    private final Set<Object> wereHeld = new HashSet<>();
     private final LongSupplier clock;
     private long passNanos;
     private long untilNanos;
@@ -75,6 +81,10 @@ final class Attempts {
                 : attempt.problem();
     }
 
+    boolean isExplained(Object subject) {
+        return explainedNanos.containsKey(subject);
+    }
+
     boolean isAnyExplained() {
         return !explainedNanos.isEmpty();
     }
@@ -88,13 +98,22 @@ final class Attempts {
     }
 
     /// Forgets the steps that were due but not tried: they are not planned any more.
-    void dropUntried() {
+    void dropUntried() { wereHeld.retainAll(held); held.clear();
         failed.values().removeIf(attempt -> attempt.dueNanos() - passNanos <= 0);
         explainedNanos.keySet().retainAll(failed.keySet());
     }
 
+    /// The step waits for another one. It is not forgotten in this pass, and asks for no plan.
+    void hold(Object subject) {
+        held.add(subject);
+        wereHeld.add(subject);
+        if (mayTry(subject)) {
+            failed.remove(subject);
+        }
+    }
+
     boolean isWaiting(Object subject) {
-        return failed.containsKey(subject);
+        return failed.containsKey(subject) || wereHeld.contains(subject);
     }
 
     void retryNow(Object subject) {
@@ -107,7 +126,7 @@ final class Attempts {
         failed.remove(subject);
     }
 
-    void forget(Object subject) {
+    void forget(Object subject) { wereHeld.remove(subject);
         failed.remove(subject);
         explainedNanos.remove(subject);
     }

@@ -106,7 +106,8 @@ final class Fetches {
         });
     }
 
-    private void fetch(Content.File content, RelativePath path, Object subject) {
+    /// Does nothing if it [#isFull].
+    void fetch(Content.File content, RelativePath path, Object subject) {
         boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
         if (!isAwaited(content, subject) && !isFull()) {
             waiting.put(content, new Wanted(path, new HashSet<>(Set.of(subject))));

@@ -1,5 +1,11 @@
 package dev.lockstep.scan;
 
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import dev.lockstep.index.Spot;
+import dev.lockstep.reconcile.Item;
+import org.jspecify.annotations.Nullable;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.IgnoredPaths;
@@ -32,9 +38,10 @@ record DirectoryLister(
         StampProof proof) {
     /// The names in a directory that have to be compared.
     ///
-    /// @param others names of files, without those whose stamps prove that they match their records
+    /// @param others names of files that are gone or renamed, and of symlinks
+    /// @param files  regular files that are new or may have been changed in place
     /// @param unnameable names that cannot be replicated
-    record ListedNames(List<Name> others, List<Name> directories, List<Bytes> unnameable) {}
+    record ListedNames(List<Name> others, List<Walk.ListedFile> files, List<Name> directories, List<Bytes> unnameable) {}
 
     /// Lists a directory, without files whose stamps prove that they match their records. Any thread.
     ///
@@ -42,7 +49,7 @@ record DirectoryLister(
     /// @throws IOException if the directory cannot be listed: its files must not be treated as missing
     ListedNames list(RelativePath path, Inode directory, Set<Inode> missing) throws IOException {
         Map<Name, IndexRecord> recorded = new HashMap<>();
-        ListedNames listing = new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        ListedNames listing = new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (IndexRecord record : index.below(directory)) {
             // Two files had the same name one after the other: one of them is gone.
             if (recorded.put(record.spot().name(), record) != null) {
@@ -55,23 +62,18 @@ record DirectoryLister(
                 listing.unnameable().add(item.rawName());
             } else if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
                 listing.directories().add(item.name());
-            } else if (record == null) {
-                if (!rules.isIgnored(path.child(item.name()), false)) {
+            } else if (record == null ? !rules.isIgnored(path.child(item.name()), false)
+                    : stamp == null || missing.contains(record.inode()) || !isSame(record, stamp)
+                    || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
+                if (stamp != null && isNewOrInPlace(stamp, new Spot(directory, item.name()))) {
+                    listing.files().add(new Walk.ListedFile(item.name(), Closing.listed(stamp, path.depth() + 1)));
+                } else {
                     listing.others().add(item.name());
                 }
-            } else if (stamp == null
-                    || missing.contains(record.inode())
-                    || !isSame(record, stamp)
-                    || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
-                listing.others().add(item.name());
             }
         };
         try {
-            if (recorded.isEmpty()) {
-                root.list(path).forEach(item -> look.at(item, null));
-            } else {
-                root.look(path, look);
-            }
+            root.look(path, look);
         } catch (FolderException refused) {
             switch (refused.errno()) {
                 case NOT_FOUND, NOT_DIRECTORY, LOOP -> {
@@ -82,6 +84,11 @@ record DirectoryLister(
         }
         listing.others().addAll(recorded.keySet());
         return listing;
+    }
+
+    private boolean isNewOrInPlace(Stamp stamp, Spot spot) {
+        IndexRecord own = stamp.kind() == Kind.FILE ? index.record(Inode.of(stamp, spot)) : null;
+        return stamp.kind() == Kind.FILE && (own == null || own.spot().equals(spot));
     }
 
     private boolean isSame(IndexRecord record, Stamp stamp) {
@@ -96,19 +103,29 @@ record DirectoryLister(
         return isSame;
     }
 
-    /// The names to compare in a directory: those from its listing, and those that differed before.
-    ///
-    /// @return sorted, directories last: new files need not wait until all subdirectories are compared
-    List<Name> toCompare(ListedNames listing, Inode directory) {
-        TreeSet<Name> names = new TreeSet<>(listing.others());
-        observation.differingIn(directory).stream()
-                .map(observation::item)
-                .filter(Objects::nonNull)
-                .forEach(item -> names.add(item.spot().name()));
+    /// The names to compare in a directory: those from its listing, and those that differed before. A file that was
+    /// read and has not changed since is left out.
+    Walk.Children toCompare(ListedNames listing, Inode directory) {
+        Map<Name, Item> differing = new HashMap<>();
+        observation.differingIn(directory).stream().map(observation::item).filter(Objects::nonNull)
+                .forEach(item -> differing.put(item.spot().name(), item));
+        Deque<Walk.ListedFile> files = new ArrayDeque<>();
+        listing.files().sort(Comparator.comparing(Walk.ListedFile::closing).thenComparing(Walk.ListedFile::name));
+        for (Walk.ListedFile file : listing.files()) {
+            if (!isReadAs(differing.remove(file.name()), file.closing())) {
+                files.add(file);
+            }
+        }
+        TreeSet<Name> others = new TreeSet<>(listing.others());
+        others.addAll(differing.keySet());
         TreeSet<Name> directories = new TreeSet<>(listing.directories());
-        names.removeAll(directories);
-        List<Name> all = new ArrayList<>(names);
-        all.addAll(directories);
-        return all;
+        others.removeAll(directories);
+        return new Walk.Children(new ArrayDeque<>(others), files, directories);
+    }
+
+    private boolean isReadAs(@Nullable Item known, Closing listed) {
+        return known != null && known.isRead() && known.isSettled() && !known.isOpen()
+                && known.stamp().ctimeNanos() == listed.timeNanos() && known.stamp().inode() == listed.number()
+                && index.record(known.inode()) == null;
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.scan;
 
+import org.jspecify.annotations.Nullable;
 import dev.lockstep.model.RelativePath;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,20 +31,18 @@ public final class DirtyPaths {
         /// Open, and new to the cluster.
         UNFINISHED,
         /// Written to and closed.
-        CLOSED,
-        /// Renamed to this path, and not written to since.
-        MOVED;
+        CLOSED;
 
         boolean mayBeOpen() {
             return this == CREATED || this == OPEN || this == UNFINISHED;
         }
 
         boolean isWritten() {
-            return this != NONE && this != MOVED;
+            return this != NONE;
         }
 
         private Use then(Use next) {
-            return next == NONE ? this : next == MOVED && isWritten() ? CLOSED : next;
+            return next == NONE ? this : next;
         }
     }
 
@@ -114,6 +113,10 @@ public final class DirtyPaths {
             byPath.put(path, dirty);
             byDue.add(dirty);
         }
+    }
+
+    @Nullable DirtyPath remove(RelativePath path) {
+        return byPath.remove(path);
     }
 
     boolean contains(RelativePath path) {

@@ -21,8 +21,8 @@ final class Listings {
     private final Walk walk;
     private final Background background;
     private final Consumer<RelativePath> listed;
-    private final Problems unsupported;
-    private final Problems unreadable;
+    private final Problems unsupported = new Problems();
+    private final Problems unreadable = new Problems();
     private final List<Reached> toList = new ArrayList<>();
 
     private record Reached(Walk.Visit visit, Inode inode) {}
@@ -35,15 +35,19 @@ final class Listings {
             DirectoryLister lister,
             Walk walk,
             Background background,
-            Consumer<RelativePath> listed,
-            Problems unsupported,
-            Problems unreadable) {
+            Consumer<RelativePath> listed) {
         this.lister = lister;
         this.walk = walk;
         this.background = background;
         this.listed = listed;
-        this.unsupported = unsupported;
-        this.unreadable = unreadable;
+        }
+
+    Problems unsupported() {
+        return unsupported;
+    }
+
+    Problems unreadable() {
+        return unreadable;
     }
 
     /// Lists a directory at once after an event, and together with others in a scan.
@@ -103,9 +107,8 @@ final class Listings {
 
     private void enter(Walk.Visit visit, Inode directory, Optional<ListedNames> listing) {
         RelativePath path = visit.path();
-        List<Name> names = listing.map(one -> lister.toCompare(one, directory)).orElse(List.of());
-        walk.enter(visit, names.stream().map(path::child).iterator());
-        listing.map(ListedNames::unnameable)
+        walk.enter(visit, listing.map(one -> lister.toCompare(one, directory)).orElseGet(Walk.Children::none));
+listing.map(ListedNames::unnameable)
                 .orElse(List.of())
                 .forEach(name -> unsupported.put(path, "holds a name that cannot be replicated: " + Escaped.of(name)));
     }

@@ -1,13 +1,16 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.scan.FolderScanner.Cause;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Deque;
-import java.util.Iterator;
-import java.util.List;
+import dev.lockstep.model.Name;
 import java.util.stream.Stream;
+import dev.lockstep.scan.FolderScanner.Cause;
+import java.util.List;
 
 /// Visits all paths of subtrees, a directory before its children. Memory grows with the number of names in the
 /// open directories. Owned by the control loop.
@@ -15,9 +18,36 @@ final class Walk {
     static final int LISTED_MAX = 128;
 
     /// @param sequence of the hint that caused the visit
-    record Visit(RelativePath path, long sequence, Cause cause) {}
+    /// @param closing  of a regular file that can wait for its turn; null for other paths
+    record Visit(RelativePath path, long sequence, Cause cause, @Nullable Closing closing) {
+        Visit(RelativePath path, long sequence, Cause cause) {
+            this(path, sequence, cause, null);
+        }
+    }
 
-    private record Level(Iterator<RelativePath> paths, long sequence, Cause cause) {}
+    /// A regular file that is new, or was changed in place.
+    record ListedFile(Name name, Closing closing) {}
+
+    /// The names in a directory that are still to be visited, in the order of the components. Directories come last:
+    /// changes need not wait until all subdirectories are compared.
+    record Children(Deque<Name> others, Deque<ListedFile> files, SequencedSet<Name> directories) {
+        static Children none() {
+            return new Children(new ArrayDeque<>(), new ArrayDeque<>(), new LinkedHashSet<>());
+        }
+
+        boolean isEmpty() {
+            return others.isEmpty() && files.isEmpty() && directories.isEmpty();
+        }
+    }
+
+    private record Level(Visit directory, Children children) {
+        /// Whether a path is left that is `top`, below it or above it.
+        boolean reaches(RelativePath top) {
+            RelativePath path = directory.path();
+            return path.startsWith(top) ? !children.isEmpty()
+                    : top.startsWith(path) && children.directories().contains(top.names().get(path.depth()));
+        }
+    }
 
     private final Deque<Visit> subtrees = new ArrayDeque<>();
     private final Deque<Level> open = new ArrayDeque<>();
@@ -35,10 +65,9 @@ final class Walk {
     }
 
     /// Visits the children of a directory next.
-    void enter(Visit directory, Iterator<RelativePath> paths) {
+    void enter(Visit directory, Children children) {
         listed.remove(directory);
-        Cause cause = directory.cause() == Cause.SCAN ? Cause.SCAN : Cause.LISTED;
-        open.addFirst(new Level(paths, directory.sequence(), cause));
+        open.addFirst(new Level(directory, children));
     }
 
     boolean isUnderWay() {
@@ -47,12 +76,11 @@ final class Walk {
 
     /// Whether an event caused one of the visits that are left.
     boolean isAfterEvent() {
-        return subtrees.stream().anyMatch(visit -> visit.cause() != Cause.SCAN)
-                || open.stream().anyMatch(level -> level.cause() != Cause.SCAN);
+        return Stream.concat(subtrees.stream(), open.stream().map(Level::directory)).anyMatch(visit -> visit.cause() != Cause.SCAN);
     }
 
     boolean hasNext() {
-        while (!open.isEmpty() && !open.getFirst().paths().hasNext()) {
+        while (!open.isEmpty() && open.getFirst().children().isEmpty()) {
             open.removeFirst();
         }
         return listed.size() < LISTED_MAX && (!open.isEmpty() || !subtrees.isEmpty());
@@ -63,14 +91,25 @@ final class Walk {
         if (open.isEmpty()) {
             return subtrees.removeFirst();
         }
-        Level level = open.getFirst();
-        return new Visit(level.paths().next(), level.sequence(), level.cause());
+        Visit directory = open.getFirst().directory();
+        Children children = open.getFirst().children();
+        Cause cause = directory.cause() == Cause.SCAN ? Cause.SCAN : Cause.LISTED;
+        if (children.others().isEmpty() && !children.files().isEmpty()) {
+            ListedFile file = children.files().removeFirst();
+            return new Visit(directory.path().child(file.name()), directory.sequence(), cause, file.closing());
+        }
+        Name name = children.others().isEmpty() ? children.directories().removeFirst() : children.others().removeFirst();
+        return new Visit(directory.path().child(name), directory.sequence(), cause);
     }
 
-    long oldestSequence() {
-        Stream<Long> waiting = Stream.concat(subtrees.stream(), listed.stream()).map(Visit::sequence);
-        return Stream.concat(waiting, open.stream().map(Level::sequence))
-                .min(Long::compare)
-                .orElse(Long.MAX_VALUE);
+    /// The oldest hint whose visits may still find a file in a directory or below it; [Long#MAX_VALUE] if there is none.
+    ///
+    /// @param areScansCounted whether visits without an event count
+    long oldestSequence(RelativePath top, boolean areScansCounted) {
+        Stream<Visit> whole = Stream.concat(subtrees.stream(), listed.stream())
+                .filter(visit -> visit.path().startsWith(top) || top.startsWith(visit.path()));
+        return Stream.concat(whole, open.stream().filter(level -> level.reaches(top)).map(Level::directory))
+                .filter(visit -> areScansCounted || visit.cause() != Cause.SCAN)
+                .mapToLong(Visit::sequence).min().orElse(Long.MAX_VALUE);
     }
 }

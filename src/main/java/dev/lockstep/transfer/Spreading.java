@@ -89,6 +89,20 @@ final class Spreading {
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
     }
 
+    /// See [PeerContents#sendingSpeed].
+    LineSpeed sendingSpeed() {
+        return 2 * far().size() < voters.get().size() ? LineSpeed.NEAR : LineSpeed.far(far().stream().map(PeerLine::peersRate));
+    }
+
+    /// See [PeerContents#fetchingSpeed].
+    LineSpeed fetchingSpeed() {
+        return far().isEmpty() ? LineSpeed.NEAR : LineSpeed.far(far().stream().map(line -> line.contents().rate()));
+    }
+
+    private List<PeerLine> far() {
+        return voters.get().stream().filter(one -> !one.equals(self)).map(lines::to).filter(PeerLine::isFar).toList();
+    }
+
     /// The requests for one content.
     private final class Round {
         private final Content.File content;

@@ -107,7 +107,7 @@ class MountedDisksTest {
         assertThat(root.disks().points()).containsExactly(MEDIA);
         try (Inotify inotify = Inotify.open()) {
             run("umount", media.toString());
-            assertThat(inotify.read(20_000_000_000L)).anyMatch(event -> event.is(Inotify.MOUNTS));
+            assertThat(inotify.read(20_000_000_000L, () -> {})).anyMatch(event -> event.is(Inotify.MOUNTS));
         }
         assertThat(root.disks().haveChanged()).isTrue();
         assertThat(root.disks().points()).isEmpty();

@@ -60,7 +60,7 @@ final class ReleaseOrderTest {
         String text = target.replace("FOLDER", solo.folder.toString());
         solo.peerCommits(new Change.Put(
                 solo.place("site"), Optional.of(before.id()), before.revision(), link(text), new Attributes(0777, 1)));
-        solo.peerCreates("later", "placed");
+        solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(Files.readSymbolicLink(link)).hasToString("site.1");
         receiveLargeFile();
@@ -87,7 +87,7 @@ final class ReleaseOrderTest {
                 before.revision(),
                 link("site.2"),
                 new Attributes(0777, 1)));
-        solo.peerCreates("later", "placed");
+        solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(Files.readSymbolicLink(site)).hasToString("site.1");
         try (var _ = Files.newByteChannel(solo.folder.resolve("site.2/f0"), StandardOpenOption.WRITE)) {
@@ -122,7 +122,7 @@ final class ReleaseOrderTest {
         solo.peerCommits(new Change.Move(List.of(
                 new Change.Relocation(solo.entry("site.1").id(), solo.place("site.2")),
                 new Change.Relocation(solo.entry("site.2").id(), solo.place("site.1")))));
-        solo.peerCreates("later", "placed");
+        solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.10");
         receiveLargeFile();
@@ -144,7 +144,7 @@ final class ReleaseOrderTest {
                         Revision.NONE,
                         link("site.2"),
                         new Attributes(0777, 1))));
-        solo.peerCreates("later", "placed");
+        solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.10");
         receiveLargeFile();

@@ -191,7 +191,7 @@ final class ReplacedFilesTest {
             solo.awaitSettled();
             Files.createFile(solo.folder.resolve("end"));
             while (!last.containsKey("end")) {
-                inotify.read(0).stream()
+                inotify.read(0, () -> {}).stream()
                         .filter(event -> event.is(telling))
                         .forEach(event -> last.put(event.name().toUtf8(), event.mask() & telling));
             }

@@ -36,10 +36,9 @@ class ReturnedDirectoryTest {
         Files.writeString(outside.resolve("f"), "x");
         Files.move(outside, directory);
         solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("d")));
-        // Found after the files in the directory, and always proposed.
         Files.writeString(solo.folder.resolve("other"), "x");
         solo.replica().hint(new Hint.Dirty(RelativePath.of("other"), Hint.Cause.CLOSED));
-        awaitProposals(proposals + 2);
+        assertThat(solo.status().pending()).as("the deletion, and both files, which wait for it").isEqualTo(4);
     }
 
     @AfterEach

@@ -124,7 +124,7 @@ final class SyncPointsTest {
         Backlog backlog = new Backlog(
                 solo.catalog, solo.index, new Observation(solo.index, dirty.files()), dirty, System::nanoTime);
         backlog.found(new DirtySet());
-        backlog.touched(Set.of(solo.index.byContent(digest, 1).getFirst().id()), 1);
+        backlog.touched(Set.of(solo.index.byContent(digest, 1).getFirst().id()), 1, Optional.empty());
         backlog.handled(1);
         Background here = new Background(Runnable::run, Runnable::run);
         try (FolderRoot root = NativeFolderRoot.open(solo.folder)) {

@@ -19,7 +19,9 @@ enum Routine {
     /// One machine writes a dump slowly, night after night.
     DUMP("shop.sql"),
     /// One machine replaces a site by renames and carries its uploads over, while the others save uploads.
-    SWAP("app/uploads");
+    SWAP("app/uploads"),
+    /// One machine writes files of all sizes into old and new directories, a playlist that names them, and marks.
+    COPY("live/playlist");
 
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 700 * MILLI;
@@ -45,9 +47,10 @@ enum Routine {
             case TURNS -> author.turns();
             case ROTATION -> author.rotation();
             case DUMP -> author.dump();
-            case SWAP -> author.swap();
+            case SWAP -> author.swap(); case COPY -> author.copy();
         }
-        long tickNanos = author.random.nextBoolean() ? 1 : 4 * MILLI;
+        // Files that no event reports are in the order of their times, which a coarse clock does not tell apart.
+        long tickNanos = this == COPY || author.random.nextBoolean() ? 1 : 4 * MILLI;
         return new Script(
                 new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
                 author.lines,
@@ -142,6 +145,54 @@ enum Routine {
                 pause(0, 600);
                 then(1, new UserStep.Close(slot));
                 pause(2_000, 3_000);
+            }
+        }
+
+        private void copy() {
+            then(1, new UserStep.MakeDirectories(path.parent()));
+            save(1, path, Opening.TRUNCATE, 1);
+            pause(500, 1_000);
+            long beganNanos = nowNanos;
+            int pauseMillisMax = new int[] {1, 3, 60}[random.nextInt(3)];
+            RelativePath directory = path.parent();
+            for (int file = 0, files = 5 + random.nextInt(40); file < files; file++) {
+                if (random.nextInt(5) == 0) {
+                    directory = (random.nextBoolean() ? directory : RelativePath.ROOT).child(Name.of("d" + file));
+                    then(1, new UserStep.MakeDirectories(directory));
+                }
+                RelativePath name = random.nextInt(4) == 0 ? path : directory.child(Name.of("f" + (99 - file)));
+                saveInAnyWay(random.nextInt(8) == 0 ? RelativePath.of("done" + file) : name);
+                pause(0, random.nextBoolean() ? 1 : pauseMillisMax);
+            }
+            trouble(random.nextLong(beganNanos, nowNanos));
+            pause(4_000, 5_000);
+        }
+
+        private void saveInAnyWay(RelativePath file) {
+            int copies = file.equals(path) ? 1 : copies();
+            if (random.nextInt(4) > 0) {
+                save(1, file, Opening.TRUNCATE, copies);
+                return;
+            }
+            RelativePath part = file.parent().child(Name.of(lastToken + ".part"));
+            save(1, part, Opening.TRUNCATE, copies);
+            then(1, new UserStep.Rename(part, file, RenameMode.REPLACE));
+        }
+
+        /// In half of the runs a node is killed or cut off in the middle.
+        private void trouble(long atNanos) {
+            int machine = 1 + random.nextInt(3);
+            long endNanos = atNanos + random.nextLong(3_000 * MILLI);
+            switch (random.nextInt(4)) {
+                case 0 -> {
+                    lines.add(new Script.Line(atNanos, new Script.Happening.Killed(machine, 0)));
+                    lines.add(new Script.Line(endNanos, new Script.Happening.Started(machine)));
+                }
+                case 1 -> {
+                    lines.add(new Script.Line(atNanos, new Script.Happening.CutOff(machine)));
+                    lines.add(new Script.Line(endNanos, new Script.Happening.Healed()));
+                }
+                default -> {}
             }
         }
 

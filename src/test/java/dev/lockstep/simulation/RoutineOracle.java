@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RoutineOracle {
     private final Simulation simulation;
     private final Routine routine;
-    private final Script script;
+    private final Script script; private final @Nullable OrderOracle order;
     private final Map<SimulatedMachine, Follower> followers = new HashMap<>();
 
     /// Follows a name, as `tail -F` does.
@@ -38,7 +38,7 @@ final class RoutineOracle {
     RoutineOracle(Simulation simulation, Routine routine, Script script) {
         this.simulation = simulation;
         this.routine = routine;
-        this.script = script;
+        this.script = script; this.order = routine == Routine.COPY ? new OrderOracle(simulation, script) : null;
     }
 
     private static Stream<UserStep> steps(Script script) {
@@ -49,6 +49,9 @@ final class RoutineOracle {
 
     /// The node of a machine is about to use its disk.
     void observe(SimulatedMachine machine) {
+        if (order != null) {
+            order.observe(machine);
+        }
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path());
         long nowNanos = simulation.time().nowNanos();
@@ -77,7 +80,7 @@ final class RoutineOracle {
                 case TURNS -> requireAllChunks(view);
                 case ROTATION -> requireEachLineOnce();
                 case DUMP -> requireWholeDump(view);
-                case SWAP -> requireOneSite(view);
+                case SWAP -> requireOneSite(view); case COPY -> simulation.machines().forEach(this::observe);
             }
             return true;
         });

@@ -1,0 +1,62 @@
+package dev.lockstep.reconcile;
+
+import java.util.ArrayList;
+import dev.lockstep.index.IndexRecord;
+import java.util.Set;
+import dev.lockstep.model.Rotation;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.Content;
+import dev.lockstep.index.Inode;
+import java.util.List;
+
+/// Many programs save by writing a new file and renaming it over the old one: the new file takes over the entry. If it
+/// had one of its own, the two files exchange their entries, so that other nodes see an edit.
+record SavedOver(Trees trees) {
+    List<Step> steps(Set<Inode> files) {
+        List<Step> replaced = new ArrayList<>();
+        for (Inode file : trees.disk().areRenamesKnown() ? files : Set.<Inode>of()) {
+            Item item = trees.disk().item(file);
+            IndexRecord before = item == null ? null : trees.index().at(item.spot());
+            if (item != null && isCertain(item)
+                    && before != null
+                    && isFileGone(before)
+                    && !trees.undecided().contains(file)
+                    && !trees.undecided().contains(before.inode())
+                    && before.content().isDirectory() == item.content().isDirectory()
+                    && isNewOrSavedOver(before, item)) {
+                replaced.add(new Step.Rebase(before.on(file), before.inode()));
+            }
+        }
+        return replaced;
+    }
+
+    /// Whether the file has no entry, or was renamed over another one and left its own name free.
+    private boolean isNewOrSavedOver(IndexRecord before, Item item) {
+        IndexRecord own = trees.index().record(item.inode());
+        Entry agreed = trees.entryAt(item.spot());
+        return own == null
+                || (!item.content().isDirectory()
+                        && trees.disk().item(before.inode()) == null
+                        && !trees.isPlaceAgreed(item)
+                        && !Rotation.is(own.spot().name(), item.spot().name())
+                        && trees.disk().at(own.spot()) == null
+                        && agreed != null
+                        && agreed.id().equals(before.id()));
+    }
+
+    /// Includes a file that an editor renamed to a new name, as a backup: the edited file keeps the entry.
+    private boolean isFileGone(IndexRecord record) {
+        Item item = trees.disk().item(record.inode());
+        return item == null
+                || (!item.content().isDirectory()
+                        && !item.spot().equals(record.spot())
+                        && !Rotation.is(record.spot().name(), item.spot().name())
+                        && trees.index().at(item.spot()) == null
+                        && trees.entryAt(item.spot()) == null);
+    }
+
+    /// A new file need not wait until all others are read, which may take long.
+    private boolean isCertain(Item item) {
+        return trees.disk().isComplete() || (item.content() instanceof Content.File && trees.index().record(item.inode()) == null);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.lockstep.replica;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.Deque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import dev.lockstep.model.NodeId;
+import java.util.Comparator;
+import java.util.OptionalLong;
+import java.util.Set;
+import dev.lockstep.model.Content;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.ArrayDeque;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.materialize.Locations;
+import dev.lockstep.model.Entry;
+import dev.lockstep.index.Spot;
+import dev.lockstep.model.EntryId;
+import java.util.Optional;
+import java.util.List;
+
+/// Lets the files of each server be placed in the order of their commits, as far as [Predecessors] demands it: a file
+/// waits while the content of an earlier one is fetched. Owned by the control loop.
+final class PlacingOrder {
+    /// While files wait, because time alone lets them pass.
+    private static final long PASS_EVERY_NANOS = 100_000_000;
+
+    private final Backlog backlog;
+    private final Locations locations;
+    private final LongSupplier clock;
+    private final LongFiles<EntryId> longFiles;
+    /// The entries of all batches that lack their content, or wait for one that does.
+    private final Map<EntryId, Late> late = new HashMap<>();
+
+    private OptionalLong nextNanos = OptionalLong.empty();
+    /// Since when index and catalog are compared: that may find earlier entries.
+    private OptionalLong comparingSinceNanos = OptionalLong.empty();
+
+    /// @param node        that proposed it; empty if the entry came with a snapshot, or before this run
+    /// @param reason why it waits for others
+    private record Late(Entry entry, Optional<NodeId> node, RelativePath directory, long sinceNanos, Predecessors.Wait reason) {}
+
+    PlacingOrder(Backlog backlog, Locations locations, FolderReplica.Parts parts) {
+        this.backlog = backlog;
+        this.locations = locations;
+        this.clock = parts.clock();
+        this.longFiles = new LongFiles<>(parts.peers()::fetchingSpeed);
+    }
+
+    /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no file waits for another one.
+    long restNanos() {
+        return nextNanos.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextNanos.getAsLong() - clock.getAsLong());
+    }
+
+    /// Begins with the files of a plan.
+    Pass pass() {
+        return new Pass();
+    }
+
+    /// Must be asked about the files of a plan in the order of their revisions.
+    final class Pass {
+        private final long begunNanos = clock.getAsLong();
+        /// Of this batch; each has to be found late again.
+        private final Map<EntryId, Late> before = new HashMap<>();
+
+        private final Deque<Late> ofOtherBatches = new ArrayDeque<>();
+        private final Map<Optional<NodeId>, Predecessors> earlier = new HashMap<>();
+        private final Set<EntryId> longOnes; private final boolean isComparing;
+
+        private Pass() {
+            comparingSinceNanos = backlog.isComplete() ? OptionalLong.empty() : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
+            isComparing = !backlog.isComplete() && !Predecessors.isOverdue(begunNanos - comparingSinceNanos.getAsLong());
+            late.keySet().retainAll(backlog.dirty().entries());
+            Map<EntryId, Long> underWay = new HashMap<>();
+            late.forEach((id, one) -> {
+                if (one.entry().content() instanceof Content.File file && (one.reason() == Predecessors.Wait.NONE || file.inlineBytes() == 0)) {
+                    underWay.put(id, file.sizeBytes());
+                }
+                if (backlog.batches().current().entries().contains(id)) {
+                    before.put(id, one);
+                }
+            });
+            longOnes = longFiles.among(underWay, begunNanos);
+            late.keySet().removeAll(before.keySet());
+            late.values().stream().sorted(Comparator.comparing(one -> one.entry().revision())).forEach(ofOtherBatches::add);
+        }
+
+        /// Whether the entry has to wait for an earlier one.
+        boolean holds(Entry entry, Spot spot, boolean isNew) {
+            while (!ofOtherBatches.isEmpty() && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
+                precede(ofOtherBatches.removeFirst());
+            }
+            Late now = earlier.isEmpty() && !isComparing ? null : late(entry, spot);
+            if (now == null) {
+                return false;
+            }
+            Predecessors.Wait reason = isComparing ? Predecessors.Wait.FOR_FILES : Stream.of(now.node(), Optional.<NodeId>empty())
+                    .map(earlier::get).filter(Objects::nonNull)
+                    .map(some -> some.of(now.directory(), isNew, begunNanos - now.sinceNanos()))
+                    .max(Comparator.naturalOrder()).orElse(Predecessors.Wait.NONE);
+            if (reason != Predecessors.Wait.NONE) {
+                add(new Late(entry, now.node(), now.directory(), now.sinceNanos(), reason));
+            }
+            return reason != Predecessors.Wait.NONE;
+        }
+
+        /// Whether the entry was late in the last plan, too: then its content has been requested.
+        boolean wasLate(Entry entry) {
+            Late known = before.get(entry.id());
+            return known != null && known.entry().content().equals(entry.content());
+        }
+
+        /// The content of the entry is not here yet.
+        void lacks(Entry entry, Spot spot) {
+            Late now = late(entry, spot);
+            if (now != null) {
+                add(now);
+            }
+        }
+
+        /// @return null if the entry is in no order: a node that lacks more than one batch would place it much later
+        private @Nullable Late late(Entry entry, Spot spot) {
+            Backlog.Since since = backlog.since(entry.id());
+            Late known = before.get(entry.id());
+            RelativePath path = since == null && backlog.dirty().entries().size() > CommitIntake.CHANGES_MAX ? null : locations.path(spot);
+            long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
+            return path == null ? null : new Late(entry, since == null ? Optional.empty() : since.node(), path.parent(), sinceNanos, Predecessors.Wait.NONE);
+        }
+
+        private void add(Late one) {
+            late.put(one.entry().id(), one);
+            precede(one);
+        }
+
+        private void precede(Late one) {
+            earlier.computeIfAbsent(one.node(), _ -> new Predecessors())
+                    .add(one.directory(), one.reason() == Predecessors.Wait.FOR_LONG_FILE || longOnes.contains(one.entry().id()) || (one.entry().content() instanceof Content.File file && longFiles.isCertainlyLong(file.sizeBytes())));
+        }
+
+        void end() {
+            long nowNanos = clock.getAsLong();
+            boolean isAnyHeld = late.values().stream().anyMatch(one -> one.reason() != Predecessors.Wait.NONE);
+            nextNanos = isAnyHeld ? OptionalLong.of(nowNanos + PASS_EVERY_NANOS + 10 * (nowNanos - begunNanos)) : OptionalLong.empty();
+        }
+    }
+}
