@@ -1,5 +1,6 @@
 package dev.lockstep.content;
 
+import java.nio.charset.StandardCharsets;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -45,6 +46,12 @@ public record StagedName(
 
     public static StagedName gone(EntryId entry, Revision base, String expected, Unique unique) {
         return new StagedName(Use.GONE, entry, base, expected, Revision.NONE, NOTHING, unique);
+    }
+
+    /// Whether the name is that of a revision for a free name. Much faster than [#parse].
+    public static boolean isOfNewEntry(Name name) {
+        String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
+        return text.startsWith("place-") && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
     }
 
     StagedName with(Unique other) {

@@ -51,6 +51,8 @@ public enum FailPoint {
     PLACING_MOVED,
     PLACING_REMOVED,
     PLACING_DELETED,
+    
+    PLACING_TREE,
 
     SYNC_WRITTEN,
     SYNC_DONE,

@@ -68,6 +68,18 @@ final class NativeCalls {
         return call(scratch, call, a, 0, 0, 0, 0, 0);
     }
 
+    /// For the whole process, see signal(2).
+    static void ignoreSignal(int number) {
+        long ignore = 1;
+        try {
+            long _ = (long) function("signal", FunctionDescriptor.of(NUMBER, ValueLayout.JAVA_INT, NUMBER)).invokeExact(number, ignore);
+        } catch (RuntimeException | Error thrown) {
+            throw thrown;
+        } catch (Throwable impossible) {
+            throw new IllegalStateException("a downcall throws nothing checked", impossible);
+        }
+    }
+
     static void close(Scratch scratch, int descriptor) {
         // An error of close(2) concerns earlier writes; only fsync has to report those.
         long _ = call(scratch, SystemCall.CLOSE, descriptor);

@@ -1,5 +1,9 @@
 package dev.lockstep.history;
 
+import java.util.concurrent.TimeUnit;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -38,6 +42,9 @@ public final class Redundancy {
     private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
     /// After so long a round stops copying, so that the count stays fresh.
     private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
+
+    /// The longest that the records of many commits in a row wait for their end, and for the folder.
+    private static final long FOLLOWING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long LASTING_NANOS = Duration.ofMinutes(1).toNanos();
     /// A removal that nobody asks about any more has been given up.
@@ -138,6 +145,11 @@ public final class Redundancy {
         private long readIndex = -1;
 
         private long countedIndex = -1;
+        /// The applied index of the last round.
+        private long seenIndex = -1;
+        /// Since when more than one batch of new records waits.
+        private OptionalLong followingSinceNanos = OptionalLong.empty();
+
         private final UnplacedContents current;
 
         Pass(Keepers keepers) {
@@ -148,15 +160,17 @@ public final class Redundancy {
         }
 
         boolean isIdle() {
-            return shortfall.isEmpty()
-                    && unreplaced.isEmpty()
+            return followingSinceNanos.isEmpty() && shortfall.isEmpty() && unreplaced.isEmpty()
                     && current.isEmpty()
                     && countedIndex >= firstIndex
                     && current.logIndex() >= parts.catalog().appliedIndex();
         }
 
         boolean round() throws IOException, InterruptedException {
-            boolean isBehind = !shortfall.isFull() && read();
+            boolean isBehind;
+            try (var _ = parts.store().stay()) {
+                isBehind = !shortfall.isFull() && read();
+            }
             List<Digest> due = shortfall.due(parts.clock().getAsLong(), ASKED_FOR_MAX);
             ask(due);
             current.count(firstIndex);
@@ -170,7 +184,7 @@ public final class Redundancy {
         /// Reads the next records. Starts over with the oldest at intervals, and after damage.
         ///
         /// @return whether more are waiting
-        private boolean read() throws IOException {
+        private boolean read() throws IOException, InterruptedException {
             long nowNanos = parts.clock().getAsLong();
             long appliedIndex = parts.catalog().appliedIndex();
             List<HistoryRecord> again = List.copyOf(unreplaced.values());
@@ -180,7 +194,7 @@ public final class Redundancy {
             }
             HistoryRecord after = last;
             List<HistoryRecord> batch = parts.catalog().read(view -> view.superseded(after, BATCH_RECORDS));
-            for (HistoryRecord line : batch) {
+            if (isAheadOfFolder(batch, appliedIndex, nowNanos)) { return false; } for (HistoryRecord line : batch) {
                 // Records arrive in log order: none is older than one before it, even if the clock of its node was
                 // behind.
                 latestMillis =
@@ -205,6 +219,25 @@ public final class Redundancy {
             damaged = parts.store().files().takeLost();
             againNanos = nowNanos + PASS_EVERY_NANOS;
             return true;
+        }
+
+        /// While a large deletion or rewrite is under way, its contents move to the history on all nodes. Until then
+        /// each would be searched in every other place, and once more afterwards.
+        private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos) throws InterruptedException {
+            boolean isLogMoving = appliedIndex != seenIndex;
+            seenIndex = appliedIndex;
+            if (batch.size() < BATCH_RECORDS || keepers.leaving().isPresent()
+                    || batch.getFirst().superseded().orElseThrow().by().logIndex() <= Math.max(firstIndex, countedIndex)) {
+                followingSinceNanos = batch.size() < BATCH_RECORDS ? OptionalLong.empty() : followingSinceNanos;
+                return false;
+            }
+            followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
+            try {
+                return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
+                        && (isLogMoving || !parts.replica().hasPlaced(appliedIndex).get(FOLLOWING_NANOS, TimeUnit.NANOSECONDS));
+            } catch (ExecutionException | TimeoutException busy) {
+                return false;
+            }
         }
 
         private void take(HistoryRecord line, long nowNanos) throws IOException {

@@ -21,8 +21,13 @@ final class ReadLease implements AutoCloseable {
 
     /// @param content the expected content; only regular files are leased
     ReadLease(Location at, Content content) throws IOException {
+        this(at, content, false);
+    }
+
+    /// @param isFound whether a regular file was found there a moment ago
+    ReadLease(Location at, Content content, boolean isFound) throws IOException {
         this.content = content;
-        file = content instanceof Content.File ? at.root().openRead(at.path()) : null;
+        file = !(content instanceof Content.File) ? null : isFound ? at.root().openFound(at.path()) : at.root().openRead(at.path());
         isBusy = file != null && !isLeased(file);
     }
 

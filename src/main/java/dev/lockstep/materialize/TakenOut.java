@@ -51,7 +51,7 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         if (old == null) {
             file.root().unlink(file.path());
         } else if (old.equals(content) && stamp.links() == 1 && file.directory().equals(beside)) {
-            contents.keepDisplaced(old.digest(), file.path());
+            contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else if (old.sizeBytes() > Staging.PROMPT_BYTES_MAX) {
             workers.execute(() -> copyLater(old, file));
         } else {
@@ -60,9 +60,9 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
     }
 
     /// Like [#keep] for a file that the last run left behind; done on return.
-    void keepNow(Content.File old, Location file) throws IOException {
+    void keepNow(Content.File old, Location file, Stamp stamp) throws IOException {
         if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
-            contents.keepDisplaced(old.digest(), file.path());
+            contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else {
             copy(old, file);
         }
@@ -75,7 +75,7 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         return stamp.links() == 1
                 && old.equals(contents.undone().toKeep(old))
                 && file.directory().equals(beside)
-                && contents.files().linkUnverified(old.digest(), file.path());
+                && contents.files().linkUnverified(old.digest(), file.path(), stamp);
     }
 
     /// Like [#keep], but deletes the file if this node has its content elsewhere: in most cases the entry has it.

@@ -1,5 +1,7 @@
 package dev.lockstep.node;
 
+import dev.lockstep.content.StagedName;
+import dev.lockstep.watch.Echo;
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.MovedContents;
@@ -64,5 +66,9 @@ record StagingPlace(FolderRoot root, RelativePath directory) {
             tell.accept("the file system of " + folder.location() + " cannot exchange two names: a file that another"
                     + " node has changed is missing for a moment while it is replaced");
         }
+    }
+
+    Echo echo() {
+        return new Echo(root.location().resolve(staged().toString()), StagedName::isOfNewEntry);
     }
 }

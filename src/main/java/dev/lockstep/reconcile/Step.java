@@ -69,4 +69,17 @@ public sealed interface Step {
 
     /// Move a file to the history; remove an empty directory.
     record Remove(Item item) implements OnItem {}
+
+    /// Remove a directory with everything in it: by one rename if that pays and is safe, else step by step.
+    ///
+    /// @param steps each directory after its entries
+    record RemoveTree(List<Remove> steps) implements Step {
+        public Item top() {
+            return steps.getLast().item();
+        }
+
+        public long files() {
+            return steps.stream().filter(step -> !step.item().content().isDirectory()).count();
+        }
+    }
 }

@@ -25,7 +25,9 @@ final class DirtyBatches {
 
     /// The next batch; the first one of a new pass if the last pass is over. Every batch has all files: one that
     /// was saved under the name of another would otherwise look deleted.
-    DirtySet next(DirtySet all) {
+    ///
+    /// @param held entries that are left out
+    DirtySet next(DirtySet all, Set<EntryId> held) {
         before = isPaused ? before : last;
         isPaused = false;
         last = null;
@@ -35,9 +37,9 @@ final class DirtyBatches {
                 last = entries.last();
                 break;
             }
-            entries.add(entry);
+            if (!held.contains(entry)) { entries.add(entry); }
         }
-        urgent.retainAll(all.entries());
+        urgent.removeIf(entry -> held.contains(entry) || !all.entries().contains(entry));
         entries.addAll(urgent);
         urgent.clear();
         current = new DirtySet(entries, all.files());

@@ -1,5 +1,7 @@
 package dev.lockstep.scan;
 
+import java.util.Set;
+import java.util.HashSet;
 import dev.lockstep.model.RelativePath;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,7 @@ import java.util.List;
 /// Visits all paths of subtrees, a directory before its children. Memory grows with the number of names in the
 /// open directories. Owned by the control loop.
 final class Walk {
-    static final int LISTED_MAX = 128;
+    static final int LISTED_MAX = 128; private static final int MADE_MAX = 4096;
 
     /// @param sequence of the hint that caused the visit
     /// @param closing  of a regular file that can wait for its turn; null for other paths
@@ -49,10 +51,28 @@ final class Walk {
         }
     }
 
-    private final Deque<Visit> subtrees = new ArrayDeque<>();
+    private final Set<RelativePath> made = new HashSet<>(); private final Deque<Visit> subtrees = new ArrayDeque<>();
     private final Deque<Level> open = new ArrayDeque<>();
     /// Directories that are being listed.
     private final List<Visit> listed = new ArrayList<>();
+
+    /// This node has made a directory, and it was watched while it was empty.
+    void made(RelativePath directory) {
+        if (made.size() == MADE_MAX) {
+            made.clear();
+        }
+        made.add(directory);
+    }
+
+    /// Whether the event of a new directory at the path is the one of [#made]. Any other event there ends that, too.
+    boolean takeMade(RelativePath path) {
+        return made.remove(path);
+    }
+
+    /// Events were lost.
+    void forgetMade() {
+        made.clear();
+    }
 
     /// Queues a path and everything below it.
     void add(Visit subtree) {

@@ -147,14 +147,14 @@ final class ContentCalls {
         boolean isSo(Digest content) throws IOException;
     }
 
-    private static Bytes answerEach(Wire.Has asked, Question question) throws IOException {
+    private Bytes answerEach(Wire.Has asked, Question question) throws IOException {
         if (asked.getDigestsCount() > Transfer.HAS_MAX) {
             throw new IOException("too many contents asked for at once");
         }
         Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
-        for (ByteString digest : asked.getDigestsList()) {
+        try (var _ = store.stay()) { for (ByteString digest : asked.getDigestsList()) {
             answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
-        }
+        } }
         return Messages.encode(answer.build());
     }
 

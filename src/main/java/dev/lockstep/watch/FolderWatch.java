@@ -17,11 +17,11 @@ public interface FolderWatch extends AutoCloseable {
     /// @param barrier a private directory for [#drain], outside the folder
     /// @param sink    called by a thread of the watch; must not block
     /// @param failed  receives a defect that ends the watch
-    static FolderWatch open(NativeFolderRoot root, Path barrier, Consumer<Hint> sink, Consumer<Throwable> failed)
+    static FolderWatch open(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink, Consumer<Throwable> failed)
             throws FolderException {
         Logger log = LoggerFactory.getLogger(FolderWatch.class);
         try {
-            return new InotifyWatcher(root, barrier, sink);
+            return new InotifyWatcher(root, barrier, echo, sink);
         } catch (FolderException refused) {
             String reason = switch (refused.errno()) {
                 case TOO_MANY_OPEN -> "no inotify instance left: raise fs.inotify.max_user_instances (sysctl)";
@@ -48,6 +48,11 @@ public interface FolderWatch extends AutoCloseable {
     /// Records that a scan has listed a directory. If the directory is not watched, [#state] reports that until it
     /// is. Any thread.
     void listed(RelativePath directory);
+
+    /// Watches a directory at once that this node has just made. Any thread.
+    ///
+    /// @return whether it is still empty: then every entry in it will have an event
+    boolean watchEmpty(RelativePath directory);
 
     @Override
     void close();

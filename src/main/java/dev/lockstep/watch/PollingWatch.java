@@ -38,6 +38,8 @@ final class PollingWatch implements FolderWatch {
     @Override
     public void listed(RelativePath directory) {}
 
+@Override public boolean watchEmpty(RelativePath directory) { return false; }
+
     @Override
     public void close() {
         polling.close();

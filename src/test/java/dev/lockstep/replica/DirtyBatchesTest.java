@@ -42,14 +42,14 @@ class DirtyBatchesTest {
         all.entries().addAll(entries(1, 2, 3, 4, 5));
         DirtyBatches batches = new DirtyBatches(2);
 
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(1, 2));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(1, 2));
         assertThat(batches.isPassOver()).isFalse();
         all.entries().removeAll(entries(2, 3));
         all.entries().add(new EntryId(6));
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(4, 5));
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(6));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(4, 5));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(6));
         assertThat(batches.isPassOver()).isTrue();
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(1, 4));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(1, 4));
     }
 
     /// While a joining node waits for contents, the next batch would be useless, but edits are placed.
@@ -58,17 +58,17 @@ class DirtyBatchesTest {
         DirtySet all = new DirtySet();
         all.entries().addAll(entries(1, 2, 3, 4, 5, 6));
         DirtyBatches batches = new DirtyBatches(2);
-        batches.next(all);
-        batches.next(all);
+        batches.next(all, Set.of());
+        batches.next(all, Set.of());
         batches.pause();
         assertThat(batches.isPassOver()).isFalse();
         assertThat(batches.isNextDue()).isFalse();
         all.entries().remove(new EntryId(3));
         all.entries().add(new EntryId(9));
         batches.prioritize(Set.of(new EntryId(9), new EntryId(10)));
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(4, 5, 9));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(4, 5, 9));
         assertThat(batches.isNextDue()).isTrue();
-        assertThat(batches.next(all).entries()).containsExactlyElementsOf(entries(6, 9));
+        assertThat(batches.next(all, Set.of()).entries()).containsExactlyElementsOf(entries(6, 9));
         assertThat(batches.isPassOver()).isTrue();
     }
 
@@ -81,7 +81,7 @@ class DirtyBatchesTest {
             all.files().add(new Inode(0, i, 1, 0));
         }
         DirtyBatches batches = new DirtyBatches(2);
-        assertThat(batches.next(all).files()).hasSize(5);
-        assertThat(batches.next(all).files()).hasSize(5);
+        assertThat(batches.next(all, Set.of()).files()).hasSize(5);
+        assertThat(batches.next(all, Set.of()).files()).hasSize(5);
     }
 }

@@ -81,7 +81,7 @@ final class FaultyRoot implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-        if (Set.of("look", "isMarked", "unlinkIfThere").contains(method.getName())) {
+        if (Set.of("look", "openFound", "isMarked", "unlinkIfThere").contains(method.getName())) {
             // A default method calls other operations, each of which can fail.
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }

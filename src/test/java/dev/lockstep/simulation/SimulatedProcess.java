@@ -126,12 +126,12 @@ final class SimulatedProcess {
                 () -> simulation.time().nowNanos() - clockAtNanos + 1,
                 machine,
                 () -> watch().drain(),
-                directory -> {},
+                directory -> {}, directory -> watch().watchEmpty(directory), simulation.wholeTreeFilesMin(),
                 simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1),
                 this::ended));
         replica = started;
         changes = new Changes(opened, new ReadPoint(consensus, opened), new LogProgress(0), started);
-        watch = new SimulatedWatch(machine.folder(), simulation.time(), machine.hintRandom(), hint -> {
+        watch = new SimulatedWatch(machine.folder(), disk.there(machine.state(), ContentStore.STAGED), simulation.time(), machine.hintRandom(), hint -> {
             if (isAlive) {
                 simulation.tell(machine, "hint", hint);
                 started.hint(hint);

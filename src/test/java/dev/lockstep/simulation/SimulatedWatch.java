@@ -1,5 +1,9 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.content.StagedName;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import dev.lockstep.watch.Echo;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
@@ -17,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedWatch implements SimulatedDisk.Watcher {
     private static final long LATE_NANOS_MAX = Duration.ofMillis(8).toNanos();
 
-    private final Inode folder;
+    private final Inode folder; private final Inode staged; private final Echo echo = new Echo(Path.of("staged"), StagedName::isOfNewEntry);
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Consumer<Hint> sink;
-    private long lastNanos;
+    private long lastNanos; private int renames;
     private boolean isDeaf;
     private boolean hasMissed;
 
-    SimulatedWatch(Inode folder, VirtualTime time, RandomGenerator random, Consumer<Hint> sink) {
-        this.folder = folder;
+    SimulatedWatch(Inode folder, Inode staged, VirtualTime time, RandomGenerator random, Consumer<Hint> sink) {
+        this.folder = folder; this.staged = staged;
         this.time = time;
         this.random = random;
         this.sink = sink;
@@ -48,6 +52,18 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
         hasMissed = false;
     }
 
+    boolean watchEmpty(RelativePath directory) {
+        Inode at = folder;
+        for (Name name : directory.names()) {
+            SimulatedDisk.Dentry next = at.children.get(name);
+            if (next == null) {
+                return false;
+            }
+            at = next.inode;
+        }
+        return at.children.isEmpty();
+    }
+
     CompletableFuture<Void> drain() {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         later(() -> drained.complete(null));
@@ -57,9 +73,7 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     @Override
     public void dirty(Inode directory, Name name, Cause cause) {
         RelativePath path = path(directory, name);
-        if (path != null) {
-            tell(new Hint.Dirty(path, cause));
-        }
+        if (path != null && !echo.is(path, OptionalInt.empty(), cause == Cause.CLOSED)) { tell(new Hint.Dirty(path, cause)); }
     }
 
     @Override
@@ -74,6 +88,13 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     public void moved(Inode from, Name oldName, Inode to, Name newName, Kind kind) {
         RelativePath source = path(from, oldName);
         RelativePath target = path(to, newName);
+        if (from == staged) {
+            echo.left(oldName, ++renames);
+        }
+        boolean _ = source != null && echo.is(source, OptionalInt.empty(), false);
+        if (target != null && echo.is(target, OptionalInt.of(from == staged ? renames : 0), false)) {
+            return;
+        }
         if (source != null && target != null) {
             tell(new Hint.Moved(source, target));
         } else if (source != null) {

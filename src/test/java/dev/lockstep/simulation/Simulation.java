@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -102,6 +103,11 @@ final class Simulation {
     private static Member member(int number) {
         return new Member(
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
+    }
+
+    /// Most directories of a run are small.
+    int wholeTreeFilesMin() {
+        return setting.seed() % 3 == 0 ? FolderReplica.WHOLE_TREE_FILES_MIN : 1;
     }
 
     boolean hasTwoSites() {

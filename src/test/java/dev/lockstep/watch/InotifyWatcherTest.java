@@ -1,5 +1,7 @@
 package dev.lockstep.watch;
 
+import java.io.OutputStream;
+import dev.lockstep.model.Name;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,10 +49,10 @@ class InotifyWatcherTest {
     void open() throws Exception {
         folder = Files.createDirectories(home.resolve("folder"));
         Files.createDirectories(folder.resolve("d/e"));
-        root = NativeFolderRoot.open(folder);
+        Files.createDirectory(home.resolve("staged")); root = NativeFolderRoot.open(folder);
         Set<Integer> before = instances();
         Path barrier = Files.createDirectories(home.resolve("barrier"));
-        watcher = new InotifyWatcher(root, barrier, hints::add);
+        watcher = new InotifyWatcher(root, barrier, new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
         instances = instances();
         instances.removeAll(before);
         watcher.start();
@@ -107,6 +109,32 @@ class InotifyWatcherTest {
         assertThat(watcher.state().degraded()).isNull();
     }
 
+    @Test
+    void placedFileHasNoHintUntilAProgramWritesToIt() throws Exception {
+        for (String name : List.of("new", "other")) {
+            try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {
+                Files.move(home.resolve("staged").resolve(name), folder.resolve(name));
+            }
+        }
+        drain();
+        assertThat(hints).containsOnly(new Hint.Dirty(at("other"), Hint.Cause.MOVED_IN));
+
+        Files.writeString(folder.resolve("new"), "an edit");
+        drain();
+        assertThat(hints).contains(new Hint.Dirty(at("new"), Hint.Cause.CLOSED));
+    }
+
+    @Test
+    void directoryIsWatchedAsEmptyOnlyWhileItIs() throws Exception {
+        Files.createDirectory(folder.resolve("made"));
+        assertThat(watcher.watchEmpty(at("made"))).isTrue();
+        Files.writeString(folder.resolve("made/f"), "x");
+        drain();
+
+        assertThat(hints).contains(new Hint.Dirty(at("made/f"), Hint.Cause.CLOSED));
+        assertThat(watcher.watchEmpty(at("made"))).isFalse();
+    }
+
     /// As by `tar -x`, which leaves the time of the last access: the kernel reports a write.
     @Test
     void directoryWithANewTimeIsNoFileThatAProgramWrites() throws Exception {
@@ -123,7 +151,7 @@ class InotifyWatcherTest {
     void drainEndsWhenTheQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
-        watcher = new InotifyWatcher(root, home.resolve("barrier"), hint -> {
+        watcher = new InotifyWatcher(root, home.resolve("barrier"), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hint -> {
             try {
                 isFull.await();
                 hints.add(hint);
@@ -153,7 +181,7 @@ class InotifyWatcherTest {
         drain();
         assertThat(hints).isEmpty();
         watcher.close();
-        watcher = new InotifyWatcher(root, home.resolve("barrier"), hints::add);
+        watcher = new InotifyWatcher(root, home.resolve("barrier"), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
         watcher.start();
         Files.writeString(folder.resolve(".lockstep/staged/f"), "x");
         Files.writeString(folder.resolve("lost+found/f"), "x");

@@ -1,5 +1,6 @@
 package dev.lockstep.watch;
 
+import dev.lockstep.model.Name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
@@ -46,7 +47,7 @@ class RenamedDirectoriesTest {
         folder = Files.createDirectories(home.resolve("folder"));
         root = NativeFolderRoot.open(home);
         watched = NativeFolderRoot.open(folder);
-        watcher = new InotifyWatcher(watched, Files.createDirectories(home.resolve("barrier")), this::take);
+        watcher = new InotifyWatcher(watched, Files.createDirectories(home.resolve("barrier")), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), this::take);
         watcher.start();
     }
 
