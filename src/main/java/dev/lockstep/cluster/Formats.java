@@ -47,6 +47,11 @@ public final class Formats {
                 new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));
     }
 
+    /// The most changes in a proposal that every member can read.
+    public int changesMax() {
+        return CommandCodec.changesMax(readByAll(inLog()));
+    }
+
     /// The members that hold back the newest format, readers excepted.
     public List<Member> behind() {
         MemberList now = members.get();

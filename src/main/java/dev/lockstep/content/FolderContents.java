@@ -1,5 +1,6 @@
 package dev.lockstep.content;
 
+import dev.lockstep.model.Attributes;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
@@ -38,9 +39,8 @@ public final class FolderContents {
     /// @return null if no unchanged file has the content
     @Nullable
     OpenContent open(Digest digest) throws IOException {
-        ProposedFile own = proposed.get(digest);
-        OpenContent pending = own == null ? null : openAt(own.path(), own.stamp());
-        if (pending != null) {
+        OpenContent pending = openProposed(digest);
+if (pending != null) {
             return pending;
         }
         for (IndexRecord held : index.byContent(digest, CANDIDATES_MAX)) {
@@ -50,6 +50,12 @@ public final class FolderContents {
             }
         }
         return null;
+    }
+
+    /// @return null if no unchanged file is proposed with the content
+    @Nullable OpenContent openProposed(Digest digest) throws IOException {
+        ProposedFile own = proposed.get(digest);
+        return own == null ? null : openAt(own.path(), own.stamp());
     }
 
     /// Opens a proposed file that may have grown since.
@@ -85,7 +91,9 @@ public final class FolderContents {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt));
     }
 
-    /// Whether the content is proposed for a file that has grown: peers need only its end.
+    FolderRoot.Stay stay() { return folder.stay(); }
+
+/// Whether the content is proposed for a file that has grown: peers need only its end.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
@@ -104,6 +112,11 @@ public final class FolderContents {
     public Optional<RelativePath> proposedPath(Digest digest) {
         return Optional.ofNullable(proposed.get(digest))
                 .map(own -> own.grownAt().orElse(own.path()));
+    }
+
+    /// Mode and time of a proposed file.
+    public Optional<Attributes> proposedAttributes(Digest digest) {
+        return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
     /// Whether the folder index has a content at a path.
@@ -155,8 +168,11 @@ public final class FolderContents {
 
     private @Nullable OpenContent openAt(RelativePath path, Stamp stamp) throws IOException {
         try {
-            FileHandle file = folder.openRead(path);
-            if (file.stamp().isUnchangedSince(stamp)) {
+            Stamp found = folder.stat(path);
+            if (found == null || !found.isUnchangedSince(stamp)) {
+                return null;
+            }
+            FileHandle file = folder.openFound(path); if (file.stamp().isUnchangedSince(stamp)) {
                 return new OpenFile(file, stamp.sizeBytes(), stamp);
             }
             file.close();

@@ -193,15 +193,21 @@ public final class Owners {
         return owned.allowing(wanted.mode(), "");
     }
 
+    /// Whether a file has its time, and all that [#give] would set.
+    public boolean isGiven(Attributes wanted, Stamp now, Stamp like) {
+        return now.mode() == wanted.mode() && now.mtimeNanos() == wanted.mtimeNanos() && "".equals(now.lists())
+                && AccessLists.in(wanted.group()).isEmpty() && owned(wanted, now, like).equals(now);
+    }
+
+    private Stamp owned(Attributes wanted, Stamp now, Stamp like) {
+        int owner = users.id(wanted.owner());
+        int group = groups.id(AccessLists.groupIn(wanted.group()));
+        return now.ownedBy(owner == Accounts.UNKNOWN ? like.owner() : owner, group == Accounts.UNKNOWN ? like.group() : group);
+    }
+
     private Stamp giveAway(Attributes wantedAttributes, Stamp now, Stamp like, Rights rights) throws FolderException {
-        int owner = users.id(wantedAttributes.owner());
-        int group = groups.id(AccessLists.groupIn(wantedAttributes.group()));
-        if (owner == now.owner() && group == now.group()) {
-            return now;
-        }
-        Stamp wanted = now.ownedBy(
-                owner == Accounts.UNKNOWN ? like.owner() : owner, group == Accounts.UNKNOWN ? like.group() : group);
-        if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
+        Stamp wanted = owned(wantedAttributes, now, like);
+if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
             return wanted;
         }
         // Setting only one of the two may be permitted.

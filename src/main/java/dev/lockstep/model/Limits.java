@@ -18,7 +18,7 @@ public final class Limits {
     /// Files up to this size travel in the log; the contents of larger ones travel beside it.
     public static final int INLINE_BYTES_MAX = 32 << 10;
     /// Of the contents in one proposal.
-    public static final int PROPOSAL_CONTENT_BYTES_MAX = 256 << 10;
+    public static final int PROPOSAL_CONTENT_BYTES_MAX = 512 << 10;
     /// Of names in one change that moves or deletes many entries.
     public static final int CHANGE_NAMES_MAX = 3800;
 
@@ -49,10 +49,10 @@ public final class Limits {
             new Pair("a small file", INLINE_BYTES_MAX, "the contents of a proposal", PROPOSAL_CONTENT_BYTES_MAX, 0),
             new Pair(
                     "the contents of a proposal, and the names of 64 changes",
-                    PROPOSAL_CONTENT_BYTES_MAX + (long) Proposal.CHANGES_MAX * PATH_BYTES_MAX,
+                    PROPOSAL_CONTENT_BYTES_MAX + (long) Proposal.GROUP_MAX * PATH_BYTES_MAX,
                     "a command",
                     COMMAND_BYTES_MAX,
-                    Proposal.CHANGES_MAX * KIBIBYTE),
+                    Proposal.GROUP_MAX * KIBIBYTE),
             new Pair(
                     "the names of a change",
                     (long) CHANGE_NAMES_MAX * Name.BYTES_MAX,

@@ -11,7 +11,9 @@ import java.util.List;
 /// @param person who asked for the changes through the API, or empty; displayed, never used for a decision
 public record Proposal(
         OperationId operation, List<Change> changes, List<Bytes> contents, long clockMillis, String person) {
-    public static final int CHANGES_MAX = 64;
+    public static final int CHANGES_MAX = 256;
+    /// So many changes fit into one proposal whichever builds the members run, unless their paths are very long.
+    public static final int GROUP_MAX = 64;
     /// A longer name of a person counts as unknown.
     public static final int PERSON_LENGTH_MAX = 255;
 

@@ -26,7 +26,7 @@ public sealed interface Step {
 
     /// Propose changes that users made, in one entry of the log.
     ///
-    /// @param changes at least one, in order; more than [dev.lockstep.model.Proposal#CHANGES_MAX] become several
+    /// @param changes at least one, in order; more than [dev.lockstep.model.Proposal#GROUP_MAX] become several
     ///     proposals
     record Propose(List<ProposedChange> changes) implements Step {}
 

@@ -86,7 +86,7 @@ final class UndoneLines implements TurnTaker {
     /// @return empty if the batch has to wait
     private Optional<Loaded> load() {
         try {
-            UnsentLines.Batch batch = unsent.oldest(Proposal.CHANGES_MAX, BATCH_BYTES_MAX);
+            UnsentLines.Batch batch = unsent.oldest(Proposal.GROUP_MAX, BATCH_BYTES_MAX);
             List<Change.Undone> changes = batch.lines().stream()
                     .flatMap(line -> decode(line).stream())
                     .distinct()

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and hashes files. A result is one state of the file: the stamp of the open file is the same before and
+/// Reads and hashes files. A result is one state of the file: its stamp is the same before and
 /// after. Memory is bounded by one buffer per call, whatever the size of the file. Thread-safe.
 ///
 /// @param inlineBytesMax files up to this size are returned with their bytes
@@ -47,25 +47,27 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
     }
 
+    /// A regular file that was found a moment ago.
+    record Found(RelativePath path, Stamp stamp) {}
+
     /// @param isUnhinted whether no event reported a change: then a program may be writing through a memory
     ///     mapping, and its later writes must change the stamp
     /// @param earlier contents that the file had, and may have grown from
-    /// @return null if the file changed meanwhile
-    @Nullable
-    StableRead read(RelativePath path, boolean isUnhinted, Set<Content> earlier) throws IOException {
-        try (FileHandle file = root.openRead(path)) {
-            Stamp before = file.stampWithLists();
+    /// @return null if the file has changed since it was found
+    @Nullable StableRead read(Found found, boolean isUnhinted, Set<Content> earlier) throws IOException {
+        Stamp before = found.stamp();
+        try (FileHandle file = root.openFound(found.path())) {
             StableRead read = before.sizeBytes() <= inlineBytesMax
                     ? readSmall(file, before, isUnhinted, shorter(earlier, before))
                     : readLarge(file, before, isUnhinted, shorter(earlier, before));
-            return read != null && read.isValidAt(file.stamp()) ? read : null;
+            Stamp after = file.stampWithLists();
+            return read != null && read.isValidAt(after) ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.beginnings()) : null;
         }
     }
 
     /// Shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
-        return earlier.stream()
-                .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
+        return earlier.isEmpty() ? List.of() : earlier.stream() .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
                         ? Stream.of(file)
                         : Stream.empty())
                 .sorted(Comparator.comparingLong(Content.File::sizeBytes))
@@ -86,32 +88,30 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
             return null;
         }
         Set<Content> beginnings = new HashSet<>();
-        shorter.stream()
-                .filter(one ->
-                        Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest()))
-                .forEach(beginnings::add);
+        for (Content.File one : shorter) {
+            if (Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest())) {
+                beginnings.add(one);
+            }
+        }
         return new StableRead(
                 new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, beginnings);
     }
 
-    /// @return null if the file has another size
+    /// @return null if the file is shorter
     static @Nullable Bytes readWhole(FileHandle file, int sizeBytes) throws IOException {
-        ByteBuffer target = ByteBuffer.allocate(sizeBytes + 1);
-        while (target.position() < sizeBytes && file.read(target, target.position()) > 0) {
-            // A file that grew fills the extra byte.
+        ByteBuffer target = ByteBuffer.allocate(sizeBytes);
+        while (target.hasRemaining() && file.read(target, target.position()) > 0) {
+            // Continue with the rest.
         }
-        return target.position() == sizeBytes ? Bytes.wrap(Arrays.copyOf(target.array(), sizeBytes)) : null;
+        return target.hasRemaining() ? null : Bytes.wrap(target.array());
     }
 
     private static @Nullable StableRead readLarge(
-            FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException {
-        if (isUnhinted) {
-            file.beginToSync();
-        }
+            FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException { if (isUnhinted) { file.beginToSync(); } ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
         Deque<Content.File> ahead = new ArrayDeque<>(shorter);
         Set<Content> beginnings = new HashSet<>();
         MessageDigest digester = Digest.digester();
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
+        
         for (long offset = 0; offset < stamp.sizeBytes(); ) {
             while (!ahead.isEmpty() && ahead.getFirst().sizeBytes() == offset) {
                 Content.File one = ahead.removeFirst();

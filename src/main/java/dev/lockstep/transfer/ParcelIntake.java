@@ -1,5 +1,6 @@
 package dev.lockstep.transfer;
 
+import dev.lockstep.model.Attributes;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
@@ -68,9 +69,7 @@ final class ParcelIntake {
                 if (!isPlaceFree()) {
                     throw new IOException("too many parcels at a time");
                 }
-                try {
-                    receive(stream, parcel, buffer);
-                } finally {
+                try (var _ = store.stay()) { receive(stream, parcel, buffer); } finally {
                     places.release();
                 }
             }
@@ -90,7 +89,7 @@ final class ParcelIntake {
         List<Incoming> parcel = new ArrayList<>();
         try {
             for (Wire.Stage one : Messages.decode(Wire.Parcel.parser(), list).getContentsList()) {
-                parcel.add(new Incoming(Transfer.content(one), Transfer.path(one)));
+                parcel.add(new Incoming(Transfer.content(one), Transfer.path(one), attributes(one)));
             }
         } catch (IllegalArgumentException malformed) {
             throw new IOException("not a parcel", malformed);
@@ -100,6 +99,11 @@ final class ParcelIntake {
             throw new IOException("a parcel out of bounds");
         }
         return parcel;
+    }
+
+    /// Older builds send none.
+    private static Optional<Attributes> attributes(Wire.Stage stage) {
+        return stage.hasAttributes() ? Optional.of(new Attributes(stage.getAttributes().getMode(), stage.getAttributes().getMtimeNanos())) : Optional.empty();
     }
 
     private void receive(Stream stream, List<Incoming> parcel, ByteBuffer buffer) throws IOException {
@@ -198,14 +202,14 @@ final class ParcelIntake {
     private final class Incoming {
         private final Content.File content;
         private final Optional<RelativePath> path;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Optional<Attributes> attributes; private final CompletableFuture<Void> done = new CompletableFuture<>();
         private @Nullable Receiver receiver;
         /// Whether the sender is to send the content.
         private boolean isLacking;
         private boolean isWhole;
         private boolean isDurable;
 
-        private Incoming(Content.File content, Optional<RelativePath> path) {
+        private Incoming(Content.File content, Optional<RelativePath> path, Optional<Attributes> attributes) { this.attributes = attributes;
             this.content = content;
             this.path = path;
         }
@@ -264,7 +268,7 @@ final class ParcelIntake {
         }
 
         private void verify() throws IOException {
-            receiver().verify();
+            receiver().verify(); if (attributes.isPresent()) { receiver().prepare(attributes.get()); }
             receiver().beginToSync();
             isWhole = true;
         }

@@ -1,5 +1,6 @@
 package dev.lockstep.propose;
 
+import dev.lockstep.model.Proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.Bytes;
@@ -22,7 +23,7 @@ final class ProposerTest {
     private final Proposer proposer = new Proposer(
             new NodeId("branch"),
             1,
-            new Proposer.Cluster(this::send, () -> windowBytes),
+            new Proposer.Cluster(this::send, () -> windowBytes, () -> Proposal.CHANGES_MAX),
             _ -> Bytes.EMPTY,
             Runnable::run,
             () -> 1,

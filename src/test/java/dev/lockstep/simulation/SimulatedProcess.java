@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.model.Proposal;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -119,7 +120,7 @@ final class SimulatedProcess {
                 store,
                 transfer(),
                 consensus::propose,
-                () -> simulation.hasTwoSites() ? 64 << 10 : 0,
+                () -> simulation.hasTwoSites() ? 64 << 10 : 0, () -> Proposal.CHANGES_MAX,
                 proposal -> CommandCodec.encode(new Command.Propose(proposal)),
                 (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
                 task -> later(simulation.upTo(READING_TAKES_MAX), () -> read(task)),

@@ -228,7 +228,7 @@ class InotifyWatcherTest {
     /// As when a disk was mounted there: no event tells of it.
     @Test
     void directoryThatAScanFindsUnwatchedIsWatchedFromThenOn() throws Exception {
-        int lastWatch = 4;
+        int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");
         drain();
