@@ -13,13 +13,13 @@ import java.util.SequencedMap;
 /// The contents in a command, numbered from 1. Files refer to a content by its number. The receiver computes the
 /// digest itself, so it is not sent.
 final class Carried {
-    private final List<Content.File> files = new ArrayList<>();
+    private static final Carried NOTHING = new Carried();
+
+private final List<Content.File> files = new ArrayList<>();
     private final Map<Digest, Integer> numbers = new HashMap<>();
     private final SequencedMap<Digest, Bytes> contents = new LinkedHashMap<>();
 
-    static Carried nothing() {
-        return new Carried();
-    }
+    static Carried nothing() { return NOTHING; }
 
     static Carried of(List<Bytes> contents) {
         Carried carried = new Carried();
@@ -27,7 +27,7 @@ final class Carried {
         return carried;
     }
 
-    void add(Bytes content) {
+    private void add(Bytes content) {
         Digest digest = Digest.of(content);
         files.add(new Content.File(digest, content.size()));
         numbers.putIfAbsent(digest, files.size());
@@ -36,7 +36,7 @@ final class Carried {
 
     /// @return 0 if the command does not contain the file's content
     int numberOf(Content.File file) {
-        return numbers.getOrDefault(file.digest(), 0);
+        return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
     }
 
     /// @throws IllegalArgumentException if no content has this number
@@ -49,7 +49,7 @@ final class Carried {
 
     /// @throws IllegalArgumentException if the file's size differs from the size of its content in the command
     Content.File checked(Content.File file) {
-        Bytes content = contents.get(file.digest());
+        Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
         if (content != null && content.size() != file.sizeBytes()) {
             throw new IllegalArgumentException("a file of " + content.size() + " bytes said to be " + file.sizeBytes());
         }

@@ -24,7 +24,7 @@ public record StagedName(
     public static final String NOTHING = "n";
 
     private static final int RADIX = Character.MAX_RADIX;
-    private static final int PARTS = 7;
+    private static final int PARTS = 7; private static final int LENGTH_MAX = 225;
 
     public enum Use {
         /// A revision to be placed. After the exchange, the displaced content.
@@ -67,25 +67,21 @@ public record StagedName(
         };
     }
 
-    /// At most 225 bytes.
+    
     public Name toName() {
-        return Name.of(String.join(
-                "-",
-                use.name().toLowerCase(Locale.ROOT),
-                text(entry.value()),
-                text(base),
-                expected,
-                text(revision),
-                placed,
-                text(unique.incarnation()) + "." + text(unique.count())));
+        StringBuilder name = new StringBuilder(LENGTH_MAX).append(use.name().toLowerCase(Locale.ROOT));
+        name.append('-').append(text(entry.value())).append('-');
+        append(base.logIndex(), base.position(), name).append('-').append(expected).append('-');
+        append(revision.logIndex(), revision.position(), name).append('-').append(placed).append('-');
+        return Name.of(append(unique.incarnation(), unique.count(), name).toString());
+    }
+
+    private static StringBuilder append(long first, long second, StringBuilder name) {
+        return name.append(text(first)).append('.').append(text(second));
     }
 
     private static String text(long number) {
         return Long.toString(number, RADIX);
-    }
-
-    private static String text(Revision revision) {
-        return text(revision.logIndex()) + "." + text(revision.position());
     }
 
     /// @return empty if the name has another format

@@ -66,6 +66,9 @@ final class DiskNumbers {
     }
 
     Stamp stamp(MemorySegment statx) {
+        if (Statx.mount(statx) == own.mount() && Statx.device(statx) == own.device()) {
+            return Statx.stamp(statx, 0);
+        }
         Mount mount = mount(statx);
         long number = mount.device() - own.device();
         if (mount.mount() != own.mount()) {

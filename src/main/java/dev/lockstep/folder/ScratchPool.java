@@ -2,20 +2,24 @@ package dev.lockstep.folder;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/// Keeps up to [#SLOTS] [Scratch]es for reuse. If a slot is in use, a new scratch is allocated instead of waiting.
+/// Keeps some [Scratch]es for reuse. If a slot is in use, a new scratch is allocated instead of waiting.
 /// Any thread, including virtual ones.
 final class ScratchPool {
     private static final int SLOTS = 16;
 
-    private final AtomicReferenceArray<Scratch> slots = new AtomicReferenceArray<>(SLOTS);
+    /// Two for each thread: a rename has two paths.
+    private final AtomicReferenceArray<Scratch> slots = new AtomicReferenceArray<>(2 * SLOTS);
 
     Scratch take() {
         Scratch kept = slots.getAndSet(slot(), null);
+        kept = kept == null ? slots.getAndSet(SLOTS + slot(), null) : kept;
         return kept == null ? new Scratch() : kept;
     }
 
     void give(Scratch scratch) {
-        slots.setRelease(slot(), scratch);
+        if (!slots.compareAndSet(slot(), null, scratch)) {
+            slots.setRelease(SLOTS + slot(), scratch);
+        }
     }
 
     private static int slot() {

@@ -264,7 +264,7 @@ public final class Redundancy {
         }
 
         private void ask(List<Digest> due) {
-            Holders holders = parts.search().holders(due);
+            Holders holders = parts.search().holders(due, !due.stream().allMatch(shortfall::isNew));
             long nowNanos = parts.clock().getAsLong();
             for (Digest content : due) {
                 if (holders.of(content).contains(parts.self())) {

@@ -91,6 +91,11 @@ final class Shortfall {
                 .toList();
     }
 
+    /// Whether nobody was asked for the content yet.
+    boolean isNew(Digest content) {
+        return Objects.requireNonNull(waiting.get(content)).attempts == 0;
+    }
+
     /// Takes the answers about a content that was due.
     ///
     /// @param isWanted whether this node wants a copy even if enough others have one

@@ -26,10 +26,11 @@ public final class ProposedFiles {
 
     public void remove(List<IndexRecord> agreed) {
         count(agreed, -1);
-        agreed.stream()
-                .map(IndexRecord::inode)
-                .filter(file -> !files.containsKey(file))
-                .forEach(contents::remove);
+        for (IndexRecord one : agreed) {
+            if (!files.containsKey(one.inode())) {
+                contents.remove(one.inode());
+            }
+        }
     }
 
     private void count(List<IndexRecord> records, int by) {

@@ -139,6 +139,16 @@ record Trees(
         return undecided.names().stream().anyMatch(name -> above(name).contains(directory));
     }
 
+    /// Whether a directory above has a proposal under way.
+    boolean isBelowUndecided(Spot spot) {
+        for (Inode directory : above(spot)) {
+            if (undecided.contains(directory)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isWithin(Spot spot, Item directory) {
         return above(spot).contains(directory.inode());
     }

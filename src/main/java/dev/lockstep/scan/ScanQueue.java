@@ -30,7 +30,7 @@ final class ScanQueue {
 
     private final Map<RelativePath, Queued> byPath = new HashMap<>();
     private final NavigableSet<Queued> inOrder = new TreeSet<>();
-    private final Map<RelativePath, Branch> branches = new HashMap<>();
+    private final Map<RelativePath, Branch> branches = new HashMap<>(); private int scanned;
 
     /// @param sequence   of the first hint that is not handled yet
     /// @param sinceNanos the time of that hint
@@ -58,7 +58,7 @@ final class ScanQueue {
     void put(Queued file) {
         remove(file.path());
         byPath.put(file.path(), file);
-        inOrder.add(file);
+        inOrder.add(file); scanned += file.cause() == Cause.SCAN ? 1 : 0;
         Branch added = null;
         for (RelativePath at = file.path(); !at.isRoot(); at = at.parent()) {
             Branch branch = branches.computeIfAbsent(at.parent(), _ -> new Branch());
@@ -77,7 +77,7 @@ final class ScanQueue {
         if (file == null) {
             return null;
         }
-        inOrder.remove(file);
+        inOrder.remove(file); scanned -= file.cause() == Cause.SCAN ? 1 : 0;
         Branch emptied = null;
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
             Branch branch = Objects.requireNonNull(branches.get(at.parent()));
@@ -101,7 +101,10 @@ final class ScanQueue {
         return byPath.size();
     }
 
-    /// The earliest closing in a directory or below it.
+    /// Whether a file waits that had no event.
+boolean hasScanned() { return scanned > 0; }
+
+/// The earliest closing in a directory or below it.
     Closing first(RelativePath directory) {
         Branch top = branches.get(directory);
         if (top == null || directory.isRoot()) {

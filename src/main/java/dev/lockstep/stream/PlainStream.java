@@ -17,14 +17,13 @@ public final class PlainStream implements Stream {
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final SocketChannel socket;
-    private final Duration readTimeout;
-    private volatile long movedNanos;
+    private final Watchdog reads; private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
 
     /// @param socket      connected, in blocking mode; closed with this stream
     /// @param readTimeout the longest silence during a read
     public PlainStream(SocketChannel socket, Duration readTimeout) {
         this.socket = socket;
-        this.readTimeout = readTimeout;
+        this.reads = new Watchdog(readTimeout);
     }
 
     @Override
@@ -38,7 +37,7 @@ public final class PlainStream implements Stream {
 
     /// Runs an action that reads from the socket, and closes the socket if no byte arrives for the read timeout.
     void reading(Action action) throws IOException {
-        within(readTimeout, action);
+        reads.guard(action);
     }
 
     /// Reads at least one byte, without a timeout of its own.
@@ -46,12 +45,8 @@ public final class PlainStream implements Stream {
         if (socket.read(target) < 0) {
             throw new EOFException("the other side closed the connection");
         }
-        movedNanos = System.nanoTime();
-    }
-
-    @Override
-    public void write(ByteBuffer source) throws IOException {
-        within(WRITE_TIMEOUT, () -> {
+        reads.moved(); } @Override public void write(ByteBuffer source) throws IOException {
+        writes.guard(() -> {
             while (source.hasRemaining()) {
                 socket.write(source);
             }
@@ -63,30 +58,59 @@ public final class PlainStream implements Stream {
         void run() throws IOException;
     }
 
-    /// A blocking socket has no timeout of its own, so the socket is closed to end the action.
-    private void within(Duration timeout, Action action) throws IOException {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        movedNanos = System.nanoTime();
-        watch(done, timeout.toNanos());
-        try {
-            action.run();
-        } catch (IOException failed) {
-            throw done.isCompletedExceptionally()
-                    ? new IOException("silent for " + timeout.toSeconds() + " s", failed)
-                    : failed;
-        } finally {
-            done.complete(null);
-        }
-    }
+    /// A blocking socket has no timeout of its own, so the socket is closed to end an action. Many short actions share
+    /// one timer.
+    private final class Watchdog {
+        private final Duration timeout;
+        private volatile long movedNanos;
+        private int actions;
+        private boolean isSet;
+        private boolean isExpired;
 
-    private void watch(CompletableFuture<Void> done, long timeoutNanos) {
-        long leftNanos = movedNanos + timeoutNanos - System.nanoTime();
-        if (leftNanos > 0) {
-            Future<?> next = ForkJoinPool.commonPool()
-                    .schedule(() -> watch(done, timeoutNanos), leftNanos, TimeUnit.NANOSECONDS);
-            var _ = done.whenComplete((_, _) -> next.cancel(false));
-        } else if (done.completeExceptionally(new TimeoutException())) {
-            close();
+        Watchdog(Duration timeout) {
+            this.timeout = timeout;
+        }
+
+        void moved() {
+            movedNanos = System.nanoTime();
+        }
+
+        void guard(Action action) throws IOException {
+            begin();
+            try {
+                action.run();
+            } catch (IOException failed) {
+                throw isExpired() ? new IOException("silent for " + timeout.toSeconds() + " s", failed) : failed;
+            } finally {
+                end();
+            }
+        }
+
+        private synchronized void begin() {
+            moved();
+            actions++;
+            if (!isSet) {
+                check();
+            }
+        }
+
+        private synchronized void end() {
+            actions--;
+        }
+
+        private synchronized boolean isExpired() {
+            return isExpired;
+        }
+
+        private synchronized void check() {
+            long leftNanos = movedNanos + timeout.toNanos() - System.nanoTime();
+            isSet = actions > 0 && leftNanos > 0;
+            if (isSet) {
+                var _ = ForkJoinPool.commonPool().schedule(this::check, leftNanos, TimeUnit.NANOSECONDS);
+            } else if (actions > 0) {
+                isExpired = true;
+                close();
+            }
         }
     }
 

@@ -29,6 +29,10 @@ final class WatchTree {
     private final Map<Integer, Watched> byWatch = new HashMap<>();
     private final Set<Watched> adrift = new LinkedHashSet<>();
     private final Watched root;
+    /// Events come a directory at a time.
+    private int lastWatch;
+
+    private @Nullable RelativePath lastPath;
 
     WatchTree(int rootWatch) {
         root = new Watched(rootWatch);
@@ -46,13 +50,13 @@ final class WatchTree {
     /// @return null if the directory is not watched, or is adrift
     @Nullable
     synchronized RelativePath path(int watch) {
-        List<Name> names = new ArrayList<>();
+        if (watch == lastWatch && lastPath != null) { return lastPath; } List<Name> names = new ArrayList<>();
         Watched node = byWatch.get(watch);
         while (node != null && node.name != null) {
             names.add(node.name);
             node = node.parent;
         }
-        return node == root ? new RelativePath(names.reversed()) : null;
+        lastWatch = watch; lastPath = node == root ? new RelativePath(names.reversed()) : null; return lastPath;
     }
 
     /// Records that the directory at `path` has this watch. Its subdirectories must be recorded next.
@@ -81,7 +85,7 @@ final class WatchTree {
         }
     }
 
-    private void leave(Watched node) {
+    private void leave(Watched node) { lastPath = null;
         if (node.parent != null && node.name != null) {
             node.parent.children.remove(node.name);
         }

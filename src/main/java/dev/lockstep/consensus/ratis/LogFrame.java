@@ -15,11 +15,8 @@ final class LogFrame {
     private LogFrame() {}
 
     static Message command(Bytes command) {
-        byte[] frame = new byte[1 + command.size()];
-        frame[0] = COMMAND;
-        System.arraycopy(command.unsafeArray(), 0, frame, 1, command.size());
-        return Message.valueOf(UnsafeByteOperations.unsafeWrap(frame));
-    }
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {COMMAND}).concat(UnsafeByteOperations.unsafeWrap(command.unsafeArray())));
+}
 
     static Message nothing() {
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {NOTHING}));
@@ -34,7 +31,6 @@ final class LogFrame {
             throw new IllegalStateException("an entry of the log is of kind " + frame.byteAt(0)
                     + ", which this version does not know: start this node with the version that the others run");
         }
-        ByteBuffer buffer = frame.asReadOnlyByteBuffer();
-        return Bytes.copyOf(buffer.position(1));
-    }
+        return Bytes.wrap(frame.substring(1).toByteArray());
+}
 }
