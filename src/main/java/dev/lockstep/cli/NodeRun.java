@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.api.ApiServer;
 import dev.lockstep.api.HttpsConfig;
 import dev.lockstep.node.Node;
@@ -63,7 +64,11 @@ final class NodeRun {
         Runtime.getRuntime().addShutdownHook(hook);
         LastWords.remove(config.state());
         try (Node node = Node.start(config, NodeRun::tell, failed);
-                ApiServer api = ApiServer.start(config.http(), https, node, isFirst)) {
+                ApiServer api = ApiServer.start(config.http(), https, node, isFirst);
+                Periodic resting = Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
+            if (isFirst) {
+                resting.start();
+            }
             node.announceApi(api.address());
             tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state() + ", peers on "
                     + node.address() + ", API on http://" + api.address());
