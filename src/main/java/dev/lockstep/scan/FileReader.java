@@ -48,7 +48,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     }
 
     /// A regular file that was found a moment ago.
-    record Found(RelativePath path, Stamp stamp) {}
+    record Found(RelativePath path, Stamp stamp, EditedBytes passed) {}
 
     /// @param isUnhinted whether no event reported a change: then a program may be writing through a memory
     ///     mapping, and its later writes must change the stamp
@@ -59,7 +59,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         try (FileHandle file = root.openFound(found.path())) {
             StableRead read = before.sizeBytes() <= inlineBytesMax
                     ? readSmall(file, before, isUnhinted, shorter(earlier, before))
-                    : readLarge(file, before, isUnhinted, shorter(earlier, before));
+                    : readLarge(file, found, isUnhinted, shorter(earlier, before));
             Stamp after = file.stampWithLists();
             return read != null && read.isValidAt(after) ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.beginnings()) : null;
         }
@@ -106,8 +106,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         return target.hasRemaining() ? null : Bytes.wrap(target.array());
     }
 
-    private static @Nullable StableRead readLarge(
-            FileHandle file, Stamp stamp, boolean isUnhinted, List<Content.File> shorter) throws IOException { if (isUnhinted) { file.beginToSync(); } ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
+    private static @Nullable StableRead readLarge(FileHandle file, Found found, boolean isUnhinted, List<Content.File> shorter) throws IOException { Stamp stamp = found.stamp(); if (isUnhinted) { file.beginToSync(); } ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
         Deque<Content.File> ahead = new ArrayDeque<>(shorter);
         Set<Content> beginnings = new HashSet<>();
         MessageDigest digester = Digest.digester();
@@ -135,10 +134,9 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
             if (got < 0) {
                 return null;
             }
-            digester.update(buffer.flip());
+            digester.update(buffer.flip()); found.passed().bytes().accept(buffer.flip());
             offset += got;
         }
-        return new StableRead(
-                new Content.File(Digest.finish(digester), stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
+        Digest digest = Digest.finish(digester); found.passed().end().accept(digest); return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
     }
 }

@@ -119,8 +119,8 @@ final class ContentCalls {
                 throw new IOException("content is not here");
             }
             Wire.CutAnswer.Builder parts = Wire.CutAnswer.newBuilder();
-            Part.cut(content, asked.getOffset(), CUT_BYTES)
-                    .forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
+            List<Part> known = store.parts().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
+            (known.isEmpty() ? Part.cut(content, asked.getOffset(), CUT_BYTES) : known).forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
             answer.complete(Messages.encode(parts.build()));
             return answer.join();
         } finally {

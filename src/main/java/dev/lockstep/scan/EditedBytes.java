@@ -1,0 +1,14 @@
+package dev.lockstep.scan;
+
+import dev.lockstep.model.Digest;
+import java.util.function.Consumer;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Receives the bytes of a large file that was edited, while they are read for its digest.
+///
+/// @param bytes takes them in order
+/// @param end   takes their digest; not called if the file changes meanwhile
+public record EditedBytes(Consumer<ByteBuffer> bytes, Consumer<Digest> end) {
+    public static final EditedBytes UNUSED = new EditedBytes(_ -> {}, _ -> {});
+}
