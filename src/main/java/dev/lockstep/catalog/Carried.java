@@ -15,11 +15,13 @@ import java.util.SequencedMap;
 final class Carried {
     private static final Carried NOTHING = new Carried();
 
-private final List<Content.File> files = new ArrayList<>();
+    private final List<Content.File> files = new ArrayList<>();
     private final Map<Digest, Integer> numbers = new HashMap<>();
     private final SequencedMap<Digest, Bytes> contents = new LinkedHashMap<>();
 
-    static Carried nothing() { return NOTHING; }
+    static Carried nothing() {
+        return NOTHING;
+    }
 
     static Carried of(List<Bytes> contents) {
         Carried carried = new Carried();

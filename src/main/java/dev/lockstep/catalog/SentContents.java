@@ -1,14 +1,14 @@
 package dev.lockstep.catalog;
 
-import dev.lockstep.model.OperationId;
-import java.util.Objects;
+import com.google.protobuf.ByteString;
 import dev.lockstep.model.Bytes;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import dev.lockstep.model.OperationId;
 import dev.lockstep.wire.Messages;
 import java.util.ArrayList;
-import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
 
 /// The contents of this node's undecided proposals. When such a proposal returns from the log, comparing its bytes with
 /// these is cheaper than copying and hashing them again. Thread-safe.
@@ -31,7 +31,10 @@ public final class SentContents {
         List<Bytes> contents = new ArrayList<>(fields.size());
         for (ByteString field : fields) {
             Bytes known = contents.size() < sent.size() ? sent.get(contents.size()) : null;
-            contents.add(known != null && field.asReadOnlyByteBuffer().equals(known.buffer()) ? known : Messages.copy(field));
+            contents.add(
+                    known != null && field.asReadOnlyByteBuffer().equals(known.buffer())
+                            ? known
+                            : Messages.copy(field));
         }
         return contents;
     }

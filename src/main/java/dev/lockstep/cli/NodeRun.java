@@ -1,10 +1,10 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.periodic.Periodic;
 import dev.lockstep.api.ApiServer;
 import dev.lockstep.api.HttpsConfig;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.periodic.Periodic;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
@@ -65,7 +65,8 @@ final class NodeRun {
         LastWords.remove(config.state());
         try (Node node = Node.start(config, NodeRun::tell, failed);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst);
-                Periodic resting = Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
+                Periodic resting =
+                        Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
             if (isFirst) {
                 resting.start();
             }

@@ -1,9 +1,8 @@
 package dev.lockstep.cli;
 
-import java.time.Duration;
-import java.lang.management.ManagementFactory;
 import com.sun.management.HotSpotDiagnosticMXBean;
-import java.util.List;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 
 /// Gives the heap back to the system once the process is at rest. The serial collector changes the size of the heap
 /// only in a full collection, and a node at rest never needs one. For one thread.

@@ -1,12 +1,12 @@
 package dev.lockstep.content;
 
 import dev.lockstep.model.Bytes;
-import java.util.ArrayList;
 import java.nio.ByteBuffer;
-import java.util.SplittableRandom;
-import java.util.zip.CRC32C;
-import java.util.zip.CRC32;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 
 /// Cuts the bytes of a content into [Part]s as they pass, by a gear hash (Xia et al., "FastCDC", 2016). For one thread
 /// at a time.

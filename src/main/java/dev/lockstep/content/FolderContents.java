@@ -1,6 +1,5 @@
 package dev.lockstep.content;
 
-import dev.lockstep.model.Attributes;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
@@ -9,6 +8,7 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
+import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
@@ -40,7 +40,7 @@ public final class FolderContents {
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         OpenContent pending = openProposed(digest);
-if (pending != null) {
+        if (pending != null) {
             return pending;
         }
         for (IndexRecord held : index.byContent(digest, CANDIDATES_MAX)) {
@@ -53,7 +53,8 @@ if (pending != null) {
     }
 
     /// @return null if no unchanged file is proposed with the content
-    @Nullable OpenContent openProposed(Digest digest) throws IOException {
+    @Nullable
+    OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         return own == null ? null : openAt(own.path(), own.stamp());
     }
@@ -91,9 +92,11 @@ if (pending != null) {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt));
     }
 
-    FolderRoot.Stay stay() { return folder.stay(); }
+    FolderRoot.Stay stay() {
+        return folder.stay();
+    }
 
-/// Whether the content is proposed for a file that has grown: peers need only its end.
+    /// Whether the content is proposed for a file that has grown: peers need only its end.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
@@ -172,7 +175,8 @@ if (pending != null) {
             if (found == null || !found.isUnchangedSince(stamp)) {
                 return null;
             }
-            FileHandle file = folder.openFound(path); if (file.stamp().isUnchangedSince(stamp)) {
+            FileHandle file = folder.openFound(path);
+            if (file.stamp().isUnchangedSince(stamp)) {
                 return new OpenFile(file, stamp.sizeBytes(), stamp);
             }
             file.close();

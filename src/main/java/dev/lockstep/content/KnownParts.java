@@ -1,13 +1,13 @@
 package dev.lockstep.content;
 
-import java.util.LinkedHashMap;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import dev.lockstep.model.Digest;
-import java.util.SequencedMap;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 
 /// The parts of the last large files that were edited here. They are cut while the file is read for its digest, so
 /// that it is read once although peers ask for the list. Thread-safe.

@@ -2,15 +2,10 @@ package dev.lockstep.content;
 
 import dev.lockstep.model.Bytes;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.zip.CRC32;
-import java.util.zip.CRC32C;
 
-/// A part of a content, by content-defined chunking. Only the bytes just before a cut decide its place, so two revisions are cut at the same
-/// places where their bytes are equal, even after an insertion.
+/// A part of a content, by content-defined chunking. Only the bytes just before a cut decide its place, so two
+/// revisions are cut at the same places where their bytes are equal, even after an insertion.
 ///
 /// @param sum a checksum to compare parts; the digest verifies the whole content
 public record Part(int length, long sum) {

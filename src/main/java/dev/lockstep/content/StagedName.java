@@ -1,12 +1,12 @@
 package dev.lockstep.content;
 
-import java.nio.charset.StandardCharsets;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Revision;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -24,7 +24,8 @@ public record StagedName(
     public static final String NOTHING = "n";
 
     private static final int RADIX = Character.MAX_RADIX;
-    private static final int PARTS = 7; private static final int LENGTH_MAX = 225;
+    private static final int PARTS = 7;
+    private static final int LENGTH_MAX = 225;
 
     public enum Use {
         /// A revision to be placed. After the exchange, the displaced content.
@@ -51,7 +52,8 @@ public record StagedName(
     /// Whether the name is that of a revision for a free name. Much faster than [#parse].
     public static boolean isOfNewEntry(Name name) {
         String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
-        return text.startsWith("place-") && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
+        return text.startsWith("place-")
+                && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
     }
 
     StagedName with(Unique other) {
@@ -67,12 +69,17 @@ public record StagedName(
         };
     }
 
-    
     public Name toName() {
         StringBuilder name = new StringBuilder(LENGTH_MAX).append(use.name().toLowerCase(Locale.ROOT));
         name.append('-').append(text(entry.value())).append('-');
-        append(base.logIndex(), base.position(), name).append('-').append(expected).append('-');
-        append(revision.logIndex(), revision.position(), name).append('-').append(placed).append('-');
+        append(base.logIndex(), base.position(), name)
+                .append('-')
+                .append(expected)
+                .append('-');
+        append(revision.logIndex(), revision.position(), name)
+                .append('-')
+                .append(placed)
+                .append('-');
         return Name.of(append(unique.incarnation(), unique.count(), name).toString());
     }
 

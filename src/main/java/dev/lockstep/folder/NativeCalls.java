@@ -72,7 +72,8 @@ final class NativeCalls {
     static void ignoreSignal(int number) {
         long ignore = 1;
         try {
-            long _ = (long) function("signal", FunctionDescriptor.of(NUMBER, ValueLayout.JAVA_INT, NUMBER)).invokeExact(number, ignore);
+            long _ = (long) function("signal", FunctionDescriptor.of(NUMBER, ValueLayout.JAVA_INT, NUMBER))
+                    .invokeExact(number, ignore);
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {

@@ -7,7 +7,8 @@ final class OpenFlags {
     static final int CREATE = 0100;
     static final int EXCLUSIVE = 0200;
     static final int APPEND = 02000;
-    static final int NO_TERMINAL = 0400; static final int NONBLOCK = 04000;
+    static final int NO_TERMINAL = 0400;
+    static final int NONBLOCK = 04000;
     static final int NO_ACCESS_TIME = 01000000;
     static final int CLOSE_ON_EXEC = 02000000;
     static final int PATH_ONLY = 010000000;

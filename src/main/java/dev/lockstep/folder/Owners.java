@@ -195,19 +195,23 @@ public final class Owners {
 
     /// Whether a file has its time, and all that [#give] would set.
     public boolean isGiven(Attributes wanted, Stamp now, Stamp like) {
-        return now.mode() == wanted.mode() && now.mtimeNanos() == wanted.mtimeNanos() && "".equals(now.lists())
-                && AccessLists.in(wanted.group()).isEmpty() && owned(wanted, now, like).equals(now);
+        return now.mode() == wanted.mode()
+                && now.mtimeNanos() == wanted.mtimeNanos()
+                && "".equals(now.lists())
+                && AccessLists.in(wanted.group()).isEmpty()
+                && owned(wanted, now, like).equals(now);
     }
 
     private Stamp owned(Attributes wanted, Stamp now, Stamp like) {
         int owner = users.id(wanted.owner());
         int group = groups.id(AccessLists.groupIn(wanted.group()));
-        return now.ownedBy(owner == Accounts.UNKNOWN ? like.owner() : owner, group == Accounts.UNKNOWN ? like.group() : group);
+        return now.ownedBy(
+                owner == Accounts.UNKNOWN ? like.owner() : owner, group == Accounts.UNKNOWN ? like.group() : group);
     }
 
     private Stamp giveAway(Attributes wantedAttributes, Stamp now, Stamp like, Rights rights) throws FolderException {
         Stamp wanted = owned(wantedAttributes, now, like);
-if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
+        if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
             return wanted;
         }
         // Setting only one of the two may be permitted.

@@ -1,9 +1,5 @@
 package dev.lockstep.history;
 
-import java.util.concurrent.TimeUnit;
-import java.util.OptionalLong;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -22,7 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -160,7 +160,9 @@ public final class Redundancy {
         }
 
         boolean isIdle() {
-            return followingSinceNanos.isEmpty() && shortfall.isEmpty() && unreplaced.isEmpty()
+            return followingSinceNanos.isEmpty()
+                    && shortfall.isEmpty()
+                    && unreplaced.isEmpty()
                     && current.isEmpty()
                     && countedIndex >= firstIndex
                     && current.logIndex() >= parts.catalog().appliedIndex();
@@ -194,7 +196,10 @@ public final class Redundancy {
             }
             HistoryRecord after = last;
             List<HistoryRecord> batch = parts.catalog().read(view -> view.superseded(after, BATCH_RECORDS));
-            if (isAheadOfFolder(batch, appliedIndex, nowNanos)) { return false; } for (HistoryRecord line : batch) {
+            if (isAheadOfFolder(batch, appliedIndex, nowNanos)) {
+                return false;
+            }
+            for (HistoryRecord line : batch) {
                 // Records arrive in log order: none is older than one before it, even if the clock of its node was
                 // behind.
                 latestMillis =
@@ -223,18 +228,22 @@ public final class Redundancy {
 
         /// While a large deletion or rewrite is under way, its contents move to the history on all nodes. Until then
         /// each would be searched in every other place, and once more afterwards.
-        private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos) throws InterruptedException {
+        private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos)
+                throws InterruptedException {
             boolean isLogMoving = appliedIndex != seenIndex;
             seenIndex = appliedIndex;
-            if (batch.size() < BATCH_RECORDS || keepers.leaving().isPresent()
-                    || batch.getFirst().superseded().orElseThrow().by().logIndex() <= Math.max(firstIndex, countedIndex)) {
+            if (batch.size() < BATCH_RECORDS
+                    || keepers.leaving().isPresent()
+                    || batch.getFirst().superseded().orElseThrow().by().logIndex()
+                            <= Math.max(firstIndex, countedIndex)) {
                 followingSinceNanos = batch.size() < BATCH_RECORDS ? OptionalLong.empty() : followingSinceNanos;
                 return false;
             }
             followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
             try {
                 return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
-                        && (isLogMoving || !parts.replica().hasPlaced(appliedIndex).get(FOLLOWING_NANOS, TimeUnit.NANOSECONDS));
+                        && (isLogMoving
+                                || !parts.replica().hasPlaced(appliedIndex).get(FOLLOWING_NANOS, TimeUnit.NANOSECONDS));
             } catch (ExecutionException | TimeoutException busy) {
                 return false;
             }

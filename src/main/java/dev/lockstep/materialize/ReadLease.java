@@ -27,7 +27,9 @@ final class ReadLease implements AutoCloseable {
     /// @param isFound whether a regular file was found there a moment ago
     ReadLease(Location at, Content content, boolean isFound) throws IOException {
         this.content = content;
-        file = !(content instanceof Content.File) ? null : isFound ? at.root().openFound(at.path()) : at.root().openRead(at.path());
+        file = !(content instanceof Content.File)
+                ? null
+                : isFound ? at.root().openFound(at.path()) : at.root().openRead(at.path());
         isBusy = file != null && !isLeased(file);
     }
 

@@ -1,16 +1,16 @@
 package dev.lockstep.node;
 
-import dev.lockstep.content.StagedName;
-import dev.lockstep.watch.Echo;
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.MovedContents;
+import dev.lockstep.content.StagedName;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.RenameSupport;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.state.StartRefused;
+import dev.lockstep.watch.Echo;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

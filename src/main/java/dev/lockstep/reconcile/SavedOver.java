@@ -1,13 +1,13 @@
 package dev.lockstep.reconcile;
 
-import java.util.ArrayList;
 import dev.lockstep.index.IndexRecord;
-import java.util.Set;
-import dev.lockstep.model.Rotation;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.Content;
 import dev.lockstep.index.Inode;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.Rotation;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Many programs save by writing a new file and renaming it over the old one: the new file takes over the entry. If it
 /// had one of its own, the two files exchange their entries, so that other nodes see an edit.
@@ -17,7 +17,8 @@ record SavedOver(Trees trees) {
         for (Inode file : trees.disk().areRenamesKnown() ? files : Set.<Inode>of()) {
             Item item = trees.disk().item(file);
             IndexRecord before = item == null ? null : trees.index().at(item.spot());
-            if (item != null && isCertain(item)
+            if (item != null
+                    && isCertain(item)
                     && before != null
                     && isFileGone(before)
                     && !trees.undecided().contains(file)
@@ -57,6 +58,7 @@ record SavedOver(Trees trees) {
 
     /// A new file need not wait until all others are read, which may take long.
     private boolean isCertain(Item item) {
-        return trees.disk().isComplete() || (item.content() instanceof Content.File && trees.index().record(item.inode()) == null);
+        return trees.disk().isComplete()
+                || (item.content() instanceof Content.File && trees.index().record(item.inode()) == null);
     }
 }

@@ -79,7 +79,9 @@ public sealed interface Step {
         }
 
         public long files() {
-            return steps.stream().filter(step -> !step.item().content().isDirectory()).count();
+            return steps.stream()
+                    .filter(step -> !step.item().content().isDirectory())
+                    .count();
         }
     }
 }

@@ -1,14 +1,14 @@
 package dev.lockstep.replica;
 
-import java.util.Set;
-import java.util.HashSet;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Failed steps, each with the time of its next attempt: after a growing delay, or as soon as the cause is gone.
@@ -98,7 +98,9 @@ final class Attempts {
     }
 
     /// Forgets the steps that were due but not tried: they are not planned any more.
-    void dropUntried() { wereHeld.retainAll(held); held.clear();
+    void dropUntried() {
+        wereHeld.retainAll(held);
+        held.clear();
         failed.values().removeIf(attempt -> attempt.dueNanos() - passNanos <= 0);
         explainedNanos.keySet().retainAll(failed.keySet());
     }
@@ -126,7 +128,8 @@ final class Attempts {
         failed.remove(subject);
     }
 
-    void forget(Object subject) { wereHeld.remove(subject);
+    void forget(Object subject) {
+        wereHeld.remove(subject);
         failed.remove(subject);
         explainedNanos.remove(subject);
     }

@@ -37,7 +37,9 @@ final class DirtyBatches {
                 last = entries.last();
                 break;
             }
-            if (!held.contains(entry)) { entries.add(entry); }
+            if (!held.contains(entry)) {
+                entries.add(entry);
+            }
         }
         urgent.removeIf(entry -> held.contains(entry) || !all.entries().contains(entry));
         entries.addAll(urgent);

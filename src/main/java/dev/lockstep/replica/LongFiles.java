@@ -1,14 +1,13 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.scan.CloseOrder;
 import dev.lockstep.model.Limits;
-import java.util.Set;
+import dev.lockstep.scan.CloseOrder;
 import dev.lockstep.transfer.LineSpeed;
-import java.util.Map;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.List;
 
 /// Finds the files that their line alone needs more than [CloseOrder#PATIENCE_NANOS] for. Where its speed leaves a
 /// doubt, the time decides that a file has taken: files that are under way together share it by their sizes. Owned by
@@ -18,7 +17,8 @@ final class LongFiles<K> {
 
     private final Supplier<LineSpeed> line;
     private Map<K, Long> takenNanos = Map.of();
-    private long judgedNanos; private LineSpeed speed = LineSpeed.NEAR;
+    private long judgedNanos;
+    private LineSpeed speed = LineSpeed.NEAR;
 
     LongFiles(Supplier<LineSpeed> line) {
         this.line = line;
@@ -44,7 +44,8 @@ final class LongFiles<K> {
             Long known = before.get(file);
             long taken = known == null ? 0 : known + (long) (size * nanosPerByte);
             takenNanos.put(file, taken);
-            if (isCertainlyLong(size) || taken > Predecessors.MARK_NANOS_MAX
+            if (isCertainlyLong(size)
+                    || taken > Predecessors.MARK_NANOS_MAX
                     || (size > SECONDS * speed.leastBytesPerSecond() && taken > CloseOrder.PATIENCE_NANOS)) {
                 found.add(file);
             }

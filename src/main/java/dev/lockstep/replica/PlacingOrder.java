@@ -1,25 +1,24 @@
 package dev.lockstep.replica;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.Deque;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import dev.lockstep.index.Spot;
+import dev.lockstep.materialize.Locations;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.model.RelativePath;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import dev.lockstep.model.Content;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.ArrayDeque;
-import dev.lockstep.model.RelativePath;
-import dev.lockstep.materialize.Locations;
-import dev.lockstep.model.Entry;
-import dev.lockstep.index.Spot;
-import dev.lockstep.model.EntryId;
-import java.util.Optional;
-import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Lets the files of each server be placed in the order of their commits, as far as [Predecessors] demands it: a file
 /// waits while the content of an earlier one is fetched. Owned by the control loop.
@@ -40,7 +39,8 @@ final class PlacingOrder {
 
     /// @param node        that proposed it; empty if the entry came with a snapshot, or before this run
     /// @param reason why it waits for others
-    private record Late(Entry entry, Optional<NodeId> node, RelativePath directory, long sinceNanos, Predecessors.Wait reason) {}
+    private record Late(
+            Entry entry, Optional<NodeId> node, RelativePath directory, long sinceNanos, Predecessors.Wait reason) {}
 
     PlacingOrder(Backlog backlog, Locations locations, FolderReplica.Parts parts) {
         this.backlog = backlog;
@@ -67,15 +67,20 @@ final class PlacingOrder {
 
         private final Deque<Late> ofOtherBatches = new ArrayDeque<>();
         private final Map<Optional<NodeId>, Predecessors> earlier = new HashMap<>();
-        private final Set<EntryId> longOnes; private final boolean isComparing;
+        private final Set<EntryId> longOnes;
+        private final boolean isComparing;
 
         private Pass() {
-            comparingSinceNanos = backlog.isComplete() ? OptionalLong.empty() : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
-            isComparing = !backlog.isComplete() && !Predecessors.isOverdue(begunNanos - comparingSinceNanos.getAsLong());
+            comparingSinceNanos = backlog.isComplete()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
+            isComparing =
+                    !backlog.isComplete() && !Predecessors.isOverdue(begunNanos - comparingSinceNanos.getAsLong());
             late.keySet().retainAll(backlog.dirty().entries());
             Map<EntryId, Long> underWay = new HashMap<>();
             late.forEach((id, one) -> {
-                if (one.entry().content() instanceof Content.File file && (one.reason() == Predecessors.Wait.NONE || file.inlineBytes() == 0)) {
+                if (one.entry().content() instanceof Content.File file
+                        && (one.reason() == Predecessors.Wait.NONE || file.inlineBytes() == 0)) {
                     underWay.put(id, file.sizeBytes());
                 }
                 if (backlog.batches().current().entries().contains(id)) {
@@ -84,22 +89,29 @@ final class PlacingOrder {
             });
             longOnes = longFiles.among(underWay, begunNanos);
             late.keySet().removeAll(before.keySet());
-            late.values().stream().sorted(Comparator.comparing(one -> one.entry().revision())).forEach(ofOtherBatches::add);
+            late.values().stream()
+                    .sorted(Comparator.comparing(one -> one.entry().revision()))
+                    .forEach(ofOtherBatches::add);
         }
 
         /// Whether the entry has to wait for an earlier one.
         boolean holds(Entry entry, Spot spot, boolean isNew) {
-            while (!ofOtherBatches.isEmpty() && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
+            while (!ofOtherBatches.isEmpty()
+                    && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
                 precede(ofOtherBatches.removeFirst());
             }
             Late now = earlier.isEmpty() && !isComparing ? null : late(entry, spot);
             if (now == null) {
                 return false;
             }
-            Predecessors.Wait reason = isComparing ? Predecessors.Wait.FOR_FILES : Stream.of(now.node(), Optional.<NodeId>empty())
-                    .map(earlier::get).filter(Objects::nonNull)
-                    .map(some -> some.of(now.directory(), isNew, begunNanos - now.sinceNanos()))
-                    .max(Comparator.naturalOrder()).orElse(Predecessors.Wait.NONE);
+            Predecessors.Wait reason = isComparing
+                    ? Predecessors.Wait.FOR_FILES
+                    : Stream.of(now.node(), Optional.<NodeId>empty())
+                            .map(earlier::get)
+                            .filter(Objects::nonNull)
+                            .map(some -> some.of(now.directory(), isNew, begunNanos - now.sinceNanos()))
+                            .max(Comparator.naturalOrder())
+                            .orElse(Predecessors.Wait.NONE);
             if (reason != Predecessors.Wait.NONE) {
                 add(new Late(entry, now.node(), now.directory(), now.sinceNanos(), reason));
             }
@@ -124,9 +136,18 @@ final class PlacingOrder {
         private @Nullable Late late(Entry entry, Spot spot) {
             Backlog.Since since = backlog.since(entry.id());
             Late known = before.get(entry.id());
-            RelativePath path = since == null && backlog.dirty().entries().size() > CommitIntake.CHANGES_MAX ? null : locations.path(spot);
+            RelativePath path = since == null && backlog.dirty().entries().size() > CommitIntake.CHANGES_MAX
+                    ? null
+                    : locations.path(spot);
             long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
-            return path == null ? null : new Late(entry, since == null ? Optional.empty() : since.node(), path.parent(), sinceNanos, Predecessors.Wait.NONE);
+            return path == null
+                    ? null
+                    : new Late(
+                            entry,
+                            since == null ? Optional.empty() : since.node(),
+                            path.parent(),
+                            sinceNanos,
+                            Predecessors.Wait.NONE);
         }
 
         private void add(Late one) {
@@ -136,13 +157,20 @@ final class PlacingOrder {
 
         private void precede(Late one) {
             earlier.computeIfAbsent(one.node(), _ -> new Predecessors())
-                    .add(one.directory(), one.reason() == Predecessors.Wait.FOR_LONG_FILE || longOnes.contains(one.entry().id()) || (one.entry().content() instanceof Content.File file && longFiles.isCertainlyLong(file.sizeBytes())));
+                    .add(
+                            one.directory(),
+                            one.reason() == Predecessors.Wait.FOR_LONG_FILE
+                                    || longOnes.contains(one.entry().id())
+                                    || (one.entry().content() instanceof Content.File file
+                                            && longFiles.isCertainlyLong(file.sizeBytes())));
         }
 
         void end() {
             long nowNanos = clock.getAsLong();
             boolean isAnyHeld = late.values().stream().anyMatch(one -> one.reason() != Predecessors.Wait.NONE);
-            nextNanos = isAnyHeld ? OptionalLong.of(nowNanos + PASS_EVERY_NANOS + 10 * (nowNanos - begunNanos)) : OptionalLong.empty();
+            nextNanos = isAnyHeld
+                    ? OptionalLong.of(nowNanos + PASS_EVERY_NANOS + 10 * (nowNanos - begunNanos))
+                    : OptionalLong.empty();
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.folder.Stamp;
-import java.util.List;
 
 /// The position of a file in the order in which programs closed files on this node.
 ///

@@ -1,11 +1,5 @@
 package dev.lockstep.scan;
 
-import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.Deque;
-import dev.lockstep.index.Spot;
-import dev.lockstep.reconcile.Item;
-import org.jspecify.annotations.Nullable;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.IgnoredPaths;
@@ -15,18 +9,24 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
+import dev.lockstep.index.Spot;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.FolderScanner.Cause;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the names in a directory that may differ from their records.
 record DirectoryLister(
@@ -41,7 +41,8 @@ record DirectoryLister(
     /// @param others names of files that are gone or renamed, and of symlinks
     /// @param files  regular files that are new or may have been changed in place
     /// @param unnameable names that cannot be replicated
-    record ListedNames(List<Name> others, List<Walk.ListedFile> files, List<Name> directories, List<Bytes> unnameable) {}
+    record ListedNames(
+            List<Name> others, List<Walk.ListedFile> files, List<Name> directories, List<Bytes> unnameable) {}
 
     /// Lists a directory, without files whose stamps prove that they match their records. Any thread.
     ///
@@ -49,7 +50,8 @@ record DirectoryLister(
     /// @throws IOException if the directory cannot be listed: its files must not be treated as missing
     ListedNames list(RelativePath path, Inode directory, Set<Inode> missing) throws IOException {
         Map<Name, IndexRecord> recorded = new HashMap<>();
-        ListedNames listing = new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        ListedNames listing =
+                new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (IndexRecord record : index.below(directory)) {
             // Two files had the same name one after the other: one of them is gone.
             if (recorded.put(record.spot().name(), record) != null) {
@@ -62,9 +64,12 @@ record DirectoryLister(
                 listing.unnameable().add(item.rawName());
             } else if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
                 listing.directories().add(item.name());
-            } else if (record == null ? !rules.isIgnored(path.child(item.name()), false)
-                    : stamp == null || missing.contains(record.inode()) || !isSame(record, stamp)
-                    || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
+            } else if (record == null
+                    ? !rules.isIgnored(path.child(item.name()), false)
+                    : stamp == null
+                            || missing.contains(record.inode())
+                            || !isSame(record, stamp)
+                            || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
                 if (stamp != null && isNewOrInPlace(stamp, new Spot(directory, item.name()))) {
                     listing.files().add(new Walk.ListedFile(item.name(), Closing.listed(stamp, path.depth() + 1)));
                 } else {
@@ -107,7 +112,9 @@ record DirectoryLister(
     /// read and has not changed since is left out.
     Walk.Children toCompare(ListedNames listing, Inode directory) {
         Map<Name, Item> differing = new HashMap<>();
-        observation.differingIn(directory).stream().map(observation::item).filter(Objects::nonNull)
+        observation.differingIn(directory).stream()
+                .map(observation::item)
+                .filter(Objects::nonNull)
                 .forEach(item -> differing.put(item.spot().name(), item));
         Deque<Walk.ListedFile> files = new ArrayDeque<>();
         listing.files().sort(Comparator.comparing(Walk.ListedFile::closing).thenComparing(Walk.ListedFile::name));
@@ -124,8 +131,12 @@ record DirectoryLister(
     }
 
     private boolean isReadAs(@Nullable Item known, Closing listed) {
-        return known != null && known.isRead() && known.isSettled() && !known.isOpen()
-                && known.stamp().ctimeNanos() == listed.timeNanos() && known.stamp().inode() == listed.number()
+        return known != null
+                && known.isRead()
+                && known.isSettled()
+                && !known.isOpen()
+                && known.stamp().ctimeNanos() == listed.timeNanos()
+                && known.stamp().inode() == listed.number()
                 && index.record(known.inode()) == null;
     }
 }

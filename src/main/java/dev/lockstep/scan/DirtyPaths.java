@@ -1,12 +1,12 @@
 package dev.lockstep.scan;
 
-import org.jspecify.annotations.Nullable;
 import dev.lockstep.model.RelativePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /// Paths that may differ from the folder index, and when to compare them. Times are nanoseconds of a monotonic
 /// clock. Owned by the control loop.
@@ -115,7 +115,8 @@ public final class DirtyPaths {
         }
     }
 
-    @Nullable DirtyPath remove(RelativePath path) {
+    @Nullable
+    DirtyPath remove(RelativePath path) {
         return byPath.remove(path);
     }
 

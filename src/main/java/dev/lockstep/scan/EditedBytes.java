@@ -1,9 +1,8 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.model.Digest;
-import java.util.function.Consumer;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.function.Consumer;
 
 /// Receives the bytes of a large file that was edited, while they are read for its digest.
 ///

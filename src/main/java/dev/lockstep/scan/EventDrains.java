@@ -3,7 +3,6 @@ package dev.lockstep.scan;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.List;
 
 /// Finds out when the control loop has taken all hints about changes before a moment. Drains are numbered from 1, and
 /// one is under way at a time. Owned by the control loop.

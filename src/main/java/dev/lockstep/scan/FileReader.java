@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -54,24 +53,30 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     ///     mapping, and its later writes must change the stamp
     /// @param earlier contents that the file had, and may have grown from
     /// @return null if the file has changed since it was found
-    @Nullable StableRead read(Found found, boolean isUnhinted, Set<Content> earlier) throws IOException {
+    @Nullable
+    StableRead read(Found found, boolean isUnhinted, Set<Content> earlier) throws IOException {
         Stamp before = found.stamp();
         try (FileHandle file = root.openFound(found.path())) {
             StableRead read = before.sizeBytes() <= inlineBytesMax
                     ? readSmall(file, before, isUnhinted, shorter(earlier, before))
                     : readLarge(file, found, isUnhinted, shorter(earlier, before));
             Stamp after = file.stampWithLists();
-            return read != null && read.isValidAt(after) ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.beginnings()) : null;
+            return read != null && read.isValidAt(after)
+                    ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.beginnings())
+                    : null;
         }
     }
 
     /// Shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
-        return earlier.isEmpty() ? List.of() : earlier.stream() .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
-                        ? Stream.of(file)
-                        : Stream.empty())
-                .sorted(Comparator.comparingLong(Content.File::sizeBytes))
-                .toList();
+        return earlier.isEmpty()
+                ? List.of()
+                : earlier.stream()
+                        .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
+                                ? Stream.of(file)
+                                : Stream.empty())
+                        .sorted(Comparator.comparingLong(Content.File::sizeBytes))
+                        .toList();
     }
 
     private static boolean isAnyBeginning(Set<Content> beginnings) {
@@ -106,11 +111,17 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         return target.hasRemaining() ? null : Bytes.wrap(target.array());
     }
 
-    private static @Nullable StableRead readLarge(FileHandle file, Found found, boolean isUnhinted, List<Content.File> shorter) throws IOException { Stamp stamp = found.stamp(); if (isUnhinted) { file.beginToSync(); } ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
+    private static @Nullable StableRead readLarge(
+            FileHandle file, Found found, boolean isUnhinted, List<Content.File> shorter) throws IOException {
+        Stamp stamp = found.stamp();
+        if (isUnhinted) {
+            file.beginToSync();
+        }
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
         Deque<Content.File> ahead = new ArrayDeque<>(shorter);
         Set<Content> beginnings = new HashSet<>();
         MessageDigest digester = Digest.digester();
-        
+
         for (long offset = 0; offset < stamp.sizeBytes(); ) {
             while (!ahead.isEmpty() && ahead.getFirst().sizeBytes() == offset) {
                 Content.File one = ahead.removeFirst();
@@ -134,9 +145,12 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
             if (got < 0) {
                 return null;
             }
-            digester.update(buffer.flip()); found.passed().bytes().accept(buffer.flip());
+            digester.update(buffer.flip());
+            found.passed().bytes().accept(buffer.flip());
             offset += got;
         }
-        Digest digest = Digest.finish(digester); found.passed().end().accept(digest); return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
+        Digest digest = Digest.finish(digester);
+        found.passed().end().accept(digest);
+        return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
     }
 }

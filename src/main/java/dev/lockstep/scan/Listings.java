@@ -2,7 +2,6 @@ package dev.lockstep.scan;
 
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Escaped;
-import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.DirectoryLister.ListedNames;
 import dev.lockstep.scan.FolderScanner.Cause;
@@ -31,16 +30,12 @@ final class Listings {
     private record Listed(Reached directory, Optional<ListedNames> listing) {}
 
     /// @param listed takes each directory that a scan lists without a hint; called by any thread
-    Listings(
-            DirectoryLister lister,
-            Walk walk,
-            Background background,
-            Consumer<RelativePath> listed) {
+    Listings(DirectoryLister lister, Walk walk, Background background, Consumer<RelativePath> listed) {
         this.lister = lister;
         this.walk = walk;
         this.background = background;
         this.listed = listed;
-        }
+    }
 
     Problems unsupported() {
         return unsupported;
@@ -108,7 +103,7 @@ final class Listings {
     private void enter(Walk.Visit visit, Inode directory, Optional<ListedNames> listing) {
         RelativePath path = visit.path();
         walk.enter(visit, listing.map(one -> lister.toCompare(one, directory)).orElseGet(Walk.Children::none));
-listing.map(ListedNames::unnameable)
+        listing.map(ListedNames::unnameable)
                 .orElse(List.of())
                 .forEach(name -> unsupported.put(path, "holds a name that cannot be replicated: " + Escaped.of(name)));
     }

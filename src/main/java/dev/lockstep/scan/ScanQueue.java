@@ -1,21 +1,21 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.scan.FolderScanner.Cause;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.NavigableSet;
-import dev.lockstep.scan.FolderScanner.Cause;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Closed files that wait for their comparison, in the order of their [Closing] and by directory. Owned by the control
 /// loop.
@@ -30,11 +30,13 @@ final class ScanQueue {
 
     private final Map<RelativePath, Queued> byPath = new HashMap<>();
     private final NavigableSet<Queued> inOrder = new TreeSet<>();
-    private final Map<RelativePath, Branch> branches = new HashMap<>(); private int scanned;
+    private final Map<RelativePath, Branch> branches = new HashMap<>();
+    private int scanned;
 
     /// @param sequence   of the first hint that is not handled yet
     /// @param sinceNanos the time of that hint
-    record Queued(RelativePath path, Closing closing, long sequence, long sinceNanos, Cause cause) implements Comparable<Queued> {
+    record Queued(RelativePath path, Closing closing, long sequence, long sinceNanos, Cause cause)
+            implements Comparable<Queued> {
         @Override
         public int compareTo(Queued other) {
             int order = closing.compareTo(other.closing);
@@ -50,7 +52,8 @@ final class ScanQueue {
         private int files;
     }
 
-    @Nullable Queued get(RelativePath path) {
+    @Nullable
+    Queued get(RelativePath path) {
         return byPath.get(path);
     }
 
@@ -58,7 +61,8 @@ final class ScanQueue {
     void put(Queued file) {
         remove(file.path());
         byPath.put(file.path(), file);
-        inOrder.add(file); scanned += file.cause() == Cause.SCAN ? 1 : 0;
+        inOrder.add(file);
+        scanned += file.cause() == Cause.SCAN ? 1 : 0;
         Branch added = null;
         for (RelativePath at = file.path(); !at.isRoot(); at = at.parent()) {
             Branch branch = branches.computeIfAbsent(at.parent(), _ -> new Branch());
@@ -72,12 +76,14 @@ final class ScanQueue {
         }
     }
 
-    @Nullable Queued remove(RelativePath path) {
+    @Nullable
+    Queued remove(RelativePath path) {
         Queued file = byPath.remove(path);
         if (file == null) {
             return null;
         }
-        inOrder.remove(file); scanned -= file.cause() == Cause.SCAN ? 1 : 0;
+        inOrder.remove(file);
+        scanned -= file.cause() == Cause.SCAN ? 1 : 0;
         Branch emptied = null;
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
             Branch branch = Objects.requireNonNull(branches.get(at.parent()));
@@ -102,9 +108,11 @@ final class ScanQueue {
     }
 
     /// Whether a file waits that had no event.
-boolean hasScanned() { return scanned > 0; }
+    boolean hasScanned() {
+        return scanned > 0;
+    }
 
-/// The earliest closing in a directory or below it.
+    /// The earliest closing in a directory or below it.
     Closing first(RelativePath directory) {
         Branch top = branches.get(directory);
         if (top == null || directory.isRoot()) {

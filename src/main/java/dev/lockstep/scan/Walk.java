@@ -1,27 +1,32 @@
 package dev.lockstep.scan;
 
-import java.util.Set;
-import java.util.HashSet;
-import dev.lockstep.model.RelativePath;
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
-import java.util.Deque;
 import dev.lockstep.model.Name;
-import java.util.stream.Stream;
+import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.FolderScanner.Cause;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Visits all paths of subtrees, a directory before its children. Memory grows with the number of names in the
 /// open directories. Owned by the control loop.
 final class Walk {
-    static final int LISTED_MAX = 128; private static final int MADE_MAX = 4096;
+    static final int LISTED_MAX = 128;
+    private static final int MADE_MAX = 4096;
 
     /// @param sequence of the hint that caused the visit
     /// @param closing  of a regular file that can wait for its turn; null for other paths
-    record Visit(RelativePath path, long sequence, Cause cause, @Nullable Closing closing) {
+    record Visit(
+            RelativePath path,
+            long sequence,
+            Cause cause,
+            @Nullable Closing closing) {
         Visit(RelativePath path, long sequence, Cause cause) {
             this(path, sequence, cause, null);
         }
@@ -46,12 +51,15 @@ final class Walk {
         /// Whether a path is left that is `top`, below it or above it.
         boolean reaches(RelativePath top) {
             RelativePath path = directory.path();
-            return path.startsWith(top) ? !children.isEmpty()
-                    : top.startsWith(path) && children.directories().contains(top.names().get(path.depth()));
+            return path.startsWith(top)
+                    ? !children.isEmpty()
+                    : top.startsWith(path)
+                            && children.directories().contains(top.names().get(path.depth()));
         }
     }
 
-    private final Set<RelativePath> made = new HashSet<>(); private final Deque<Visit> subtrees = new ArrayDeque<>();
+    private final Set<RelativePath> made = new HashSet<>();
+    private final Deque<Visit> subtrees = new ArrayDeque<>();
     private final Deque<Level> open = new ArrayDeque<>();
     /// Directories that are being listed.
     private final List<Visit> listed = new ArrayList<>();
@@ -96,7 +104,8 @@ final class Walk {
 
     /// Whether an event caused one of the visits that are left.
     boolean isAfterEvent() {
-        return Stream.concat(subtrees.stream(), open.stream().map(Level::directory)).anyMatch(visit -> visit.cause() != Cause.SCAN);
+        return Stream.concat(subtrees.stream(), open.stream().map(Level::directory))
+                .anyMatch(visit -> visit.cause() != Cause.SCAN);
     }
 
     boolean hasNext() {
@@ -118,18 +127,24 @@ final class Walk {
             ListedFile file = children.files().removeFirst();
             return new Visit(directory.path().child(file.name()), directory.sequence(), cause, file.closing());
         }
-        Name name = children.others().isEmpty() ? children.directories().removeFirst() : children.others().removeFirst();
+        Name name = children.others().isEmpty()
+                ? children.directories().removeFirst()
+                : children.others().removeFirst();
         return new Visit(directory.path().child(name), directory.sequence(), cause);
     }
 
-    /// The oldest hint whose visits may still find a file in a directory or below it; [Long#MAX_VALUE] if there is none.
+    /// The oldest hint whose visits may still find a file in a directory or below it; [Long#MAX_VALUE] if there is
+    /// none.
     ///
     /// @param areScansCounted whether visits without an event count
     long oldestSequence(RelativePath top, boolean areScansCounted) {
         Stream<Visit> whole = Stream.concat(subtrees.stream(), listed.stream())
                 .filter(visit -> visit.path().startsWith(top) || top.startsWith(visit.path()));
-        return Stream.concat(whole, open.stream().filter(level -> level.reaches(top)).map(Level::directory))
+        return Stream.concat(
+                        whole, open.stream().filter(level -> level.reaches(top)).map(Level::directory))
                 .filter(visit -> areScansCounted || visit.cause() != Cause.SCAN)
-                .mapToLong(Visit::sequence).min().orElse(Long.MAX_VALUE);
+                .mapToLong(Visit::sequence)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

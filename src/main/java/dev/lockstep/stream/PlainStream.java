@@ -5,11 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// A connection without encryption.
 public final class PlainStream implements Stream {
@@ -17,7 +14,8 @@ public final class PlainStream implements Stream {
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final SocketChannel socket;
-    private final Watchdog reads; private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
+    private final Watchdog reads;
+    private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
 
     /// @param socket      connected, in blocking mode; closed with this stream
     /// @param readTimeout the longest silence during a read
@@ -45,7 +43,11 @@ public final class PlainStream implements Stream {
         if (socket.read(target) < 0) {
             throw new EOFException("the other side closed the connection");
         }
-        reads.moved(); } @Override public void write(ByteBuffer source) throws IOException {
+        reads.moved();
+    }
+
+    @Override
+    public void write(ByteBuffer source) throws IOException {
         writes.guard(() -> {
             while (source.hasRemaining()) {
                 socket.write(source);

@@ -119,8 +119,10 @@ final class ContentCalls {
                 throw new IOException("content is not here");
             }
             Wire.CutAnswer.Builder parts = Wire.CutAnswer.newBuilder();
-            List<Part> known = store.parts().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
-            (known.isEmpty() ? Part.cut(content, asked.getOffset(), CUT_BYTES) : known).forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
+            List<Part> known =
+                    store.parts().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
+            (known.isEmpty() ? Part.cut(content, asked.getOffset(), CUT_BYTES) : known)
+                    .forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
             answer.complete(Messages.encode(parts.build()));
             return answer.join();
         } finally {
@@ -152,9 +154,11 @@ final class ContentCalls {
             throw new IOException("too many contents asked for at once");
         }
         Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
-        try (var _ = store.stay()) { for (ByteString digest : asked.getDigestsList()) {
-            answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
-        } }
+        try (var _ = store.stay()) {
+            for (ByteString digest : asked.getDigestsList()) {
+                answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
+            }
+        }
         return Messages.encode(answer.build());
     }
 

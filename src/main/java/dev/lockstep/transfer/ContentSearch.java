@@ -90,16 +90,20 @@ public final class ContentSearch {
     /// Asks all voters which of the contents they hold.
     ///
     /// @param contents any number; many are split over several calls
-    public Holders holders(Collection<Digest> contents) { return holders(contents, true); }
+    public Holders holders(Collection<Digest> contents) {
+        return holders(contents, true);
+    }
 
     /// Like [#holders(Collection)].
     ///
     /// @param mayBeHere false if this node has just been searched
-    public Holders holders(Collection<Digest> contents, boolean mayBeHere) { Set<NodeId> asked = new TreeSet<>(voters.get());
+    public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
+        Set<NodeId> asked = new TreeSet<>(voters.get());
         undoers.stream()
                 .filter(node -> node.equals(self) || others.get().contains(node))
                 .forEach(asked::add);
-        asked.removeIf(node -> !mayBeHere && node.equals(self)); return questions().ask(Transfer.HAS, contents, asked, this::timeout);
+        asked.removeIf(node -> !mayBeHere && node.equals(self));
+        return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
     /// Asks all members which of the contents they are about to propose. Older builds count as unreached, readers

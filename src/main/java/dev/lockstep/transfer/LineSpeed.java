@@ -1,9 +1,8 @@
 package dev.lockstep.transfer;
 
 import dev.lockstep.line.PeerLine;
-import java.util.stream.Stream;
 import java.util.OptionalLong;
-import java.util.List;
+import java.util.stream.Stream;
 
 /// The range of the rate at which contents cross a line.
 public record LineSpeed(long leastBytesPerSecond, long mostBytesPerSecond) {

@@ -1,9 +1,9 @@
 package dev.lockstep.transfer;
 
-import dev.lockstep.model.Attributes;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
+import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -69,7 +69,9 @@ final class ParcelIntake {
                 if (!isPlaceFree()) {
                     throw new IOException("too many parcels at a time");
                 }
-                try (var _ = store.stay()) { receive(stream, parcel, buffer); } finally {
+                try (var _ = store.stay()) {
+                    receive(stream, parcel, buffer);
+                } finally {
                     places.release();
                 }
             }
@@ -103,7 +105,10 @@ final class ParcelIntake {
 
     /// Older builds send none.
     private static Optional<Attributes> attributes(Wire.Stage stage) {
-        return stage.hasAttributes() ? Optional.of(new Attributes(stage.getAttributes().getMode(), stage.getAttributes().getMtimeNanos())) : Optional.empty();
+        return stage.hasAttributes()
+                ? Optional.of(new Attributes(
+                        stage.getAttributes().getMode(), stage.getAttributes().getMtimeNanos()))
+                : Optional.empty();
     }
 
     private void receive(Stream stream, List<Incoming> parcel, ByteBuffer buffer) throws IOException {
@@ -202,14 +207,16 @@ final class ParcelIntake {
     private final class Incoming {
         private final Content.File content;
         private final Optional<RelativePath> path;
-        private final Optional<Attributes> attributes; private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Optional<Attributes> attributes;
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
         private @Nullable Receiver receiver;
         /// Whether the sender is to send the content.
         private boolean isLacking;
         private boolean isWhole;
         private boolean isDurable;
 
-        private Incoming(Content.File content, Optional<RelativePath> path, Optional<Attributes> attributes) { this.attributes = attributes;
+        private Incoming(Content.File content, Optional<RelativePath> path, Optional<Attributes> attributes) {
+            this.attributes = attributes;
             this.content = content;
             this.path = path;
         }
@@ -268,7 +275,10 @@ final class ParcelIntake {
         }
 
         private void verify() throws IOException {
-            receiver().verify(); if (attributes.isPresent()) { receiver().prepare(attributes.get()); }
+            receiver().verify();
+            if (attributes.isPresent()) {
+                receiver().prepare(attributes.get());
+            }
             receiver().beginToSync();
             isWhole = true;
         }

@@ -91,16 +91,24 @@ final class Spreading {
 
     /// See [PeerContents#sendingSpeed].
     LineSpeed sendingSpeed() {
-        return 2 * far().size() < voters.get().size() ? LineSpeed.NEAR : LineSpeed.far(far().stream().map(PeerLine::peersRate));
+        return 2 * far().size() < voters.get().size()
+                ? LineSpeed.NEAR
+                : LineSpeed.far(far().stream().map(PeerLine::peersRate));
     }
 
     /// See [PeerContents#fetchingSpeed].
     LineSpeed fetchingSpeed() {
-        return far().isEmpty() ? LineSpeed.NEAR : LineSpeed.far(far().stream().map(line -> line.contents().rate()));
+        return far().isEmpty()
+                ? LineSpeed.NEAR
+                : LineSpeed.far(far().stream().map(line -> line.contents().rate()));
     }
 
     private List<PeerLine> far() {
-        return voters.get().stream().filter(one -> !one.equals(self)).map(lines::to).filter(PeerLine::isFar).toList();
+        return voters.get().stream()
+                .filter(one -> !one.equals(self))
+                .map(lines::to)
+                .filter(PeerLine::isFar)
+                .toList();
     }
 
     /// The requests for one content.

@@ -1,12 +1,11 @@
 package dev.lockstep.watch;
 
-import org.jspecify.annotations.Nullable;
 import dev.lockstep.model.Name;
+import dev.lockstep.model.RelativePath;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import dev.lockstep.model.RelativePath;
 import java.util.function.Predicate;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Recognizes the events that the node causes by placing a new file: its rename out of the directory of staged files,
 /// and the close after it. They need no hint, because any write by a program has an event of its own. For one thread.

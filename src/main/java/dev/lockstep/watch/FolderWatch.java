@@ -17,7 +17,8 @@ public interface FolderWatch extends AutoCloseable {
     /// @param barrier a private directory for [#drain], outside the folder
     /// @param sink    called by a thread of the watch; must not block
     /// @param failed  receives a defect that ends the watch
-    static FolderWatch open(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink, Consumer<Throwable> failed)
+    static FolderWatch open(
+            NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink, Consumer<Throwable> failed)
             throws FolderException {
         Logger log = LoggerFactory.getLogger(FolderWatch.class);
         try {

@@ -38,7 +38,10 @@ final class PollingWatch implements FolderWatch {
     @Override
     public void listed(RelativePath directory) {}
 
-@Override public boolean watchEmpty(RelativePath directory) { return false; }
+    @Override
+    public boolean watchEmpty(RelativePath directory) {
+        return false;
+    }
 
     @Override
     public void close() {

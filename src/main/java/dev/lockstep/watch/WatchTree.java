@@ -50,13 +50,18 @@ final class WatchTree {
     /// @return null if the directory is not watched, or is adrift
     @Nullable
     synchronized RelativePath path(int watch) {
-        if (watch == lastWatch && lastPath != null) { return lastPath; } List<Name> names = new ArrayList<>();
+        if (watch == lastWatch && lastPath != null) {
+            return lastPath;
+        }
+        List<Name> names = new ArrayList<>();
         Watched node = byWatch.get(watch);
         while (node != null && node.name != null) {
             names.add(node.name);
             node = node.parent;
         }
-        lastWatch = watch; lastPath = node == root ? new RelativePath(names.reversed()) : null; return lastPath;
+        lastWatch = watch;
+        lastPath = node == root ? new RelativePath(names.reversed()) : null;
+        return lastPath;
     }
 
     /// Records that the directory at `path` has this watch. Its subdirectories must be recorded next.
@@ -85,7 +90,8 @@ final class WatchTree {
         }
     }
 
-    private void leave(Watched node) { lastPath = null;
+    private void leave(Watched node) {
+        lastPath = null;
         if (node.parent != null && node.name != null) {
             node.parent.children.remove(node.name);
         }

@@ -1,10 +1,10 @@
 package dev.lockstep.propose;
 
-import dev.lockstep.model.Proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.model.Proposal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

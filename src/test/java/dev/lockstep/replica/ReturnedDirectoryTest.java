@@ -38,7 +38,9 @@ class ReturnedDirectoryTest {
         solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("d")));
         Files.writeString(solo.folder.resolve("other"), "x");
         solo.replica().hint(new Hint.Dirty(RelativePath.of("other"), Hint.Cause.CLOSED));
-        assertThat(solo.status().pending()).as("the deletion, and both files, which wait for it").isEqualTo(3);
+        assertThat(solo.status().pending())
+                .as("the deletion, and both files, which wait for it")
+                .isEqualTo(3);
     }
 
     @AfterEach

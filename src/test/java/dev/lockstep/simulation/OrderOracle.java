@@ -1,13 +1,13 @@
 package dev.lockstep.simulation;
 
-import java.util.Set;
+import dev.lockstep.model.RelativePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.HashSet;
-import dev.lockstep.model.RelativePath;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /// The files of the first machine appear on the others in the order in which they were closed. A file may pass earlier
 /// ones after two seconds, unless it is new and they are in its directory or below. No file of a run is long.
@@ -28,14 +28,19 @@ final class OrderOracle {
             switch (line.happening() instanceof Script.Happening.Acts acts ? acts.step() : null) {
                 case UserStep.Open open -> path = open.path();
                 case UserStep.Close(int token) -> add(path, token, line.atNanos());
-                case UserStep.Rename rename -> add(rename.to(), versions.removeLast().token(), line.atNanos());
+                case UserStep.Rename rename ->
+                    add(rename.to(), versions.removeLast().token(), line.atNanos());
                 case null, default -> {}
             }
         }
     }
 
     private void add(RelativePath path, int token, long atNanos) {
-        versions.add(new Version(path, token, atNanos, versions.stream().noneMatch(one -> one.path().equals(path))));
+        versions.add(new Version(
+                path,
+                token,
+                atNanos,
+                versions.stream().noneMatch(one -> one.path().equals(path))));
     }
 
     /// The node of a machine is about to use its disk.
@@ -44,10 +49,13 @@ final class OrderOracle {
         for (Version version : machine.number() == 1 ? List.<Version>of() : versions) {
             if (!known.contains(version) && shown(machine, version.path()) == version.token()) {
                 known.add(version);
-                versions.stream().takeWhile(earlier -> !earlier.equals(version))
-                        .filter(earlier -> shown(machine, earlier.path()) < earlier.token() && isAwaited(earlier, version))
+                versions.stream()
+                        .takeWhile(earlier -> !earlier.equals(version))
+                        .filter(earlier ->
+                                shown(machine, earlier.path()) < earlier.token() && isAwaited(earlier, version))
                         .findFirst()
-                        .ifPresent(earlier -> simulation.violation("on node " + machine.number() + " " + version + " passes " + earlier));
+                        .ifPresent(earlier -> simulation.violation(
+                                "on node " + machine.number() + " " + version + " passes " + earlier));
             }
         }
     }
@@ -55,14 +63,21 @@ final class OrderOracle {
     /// A version that its program has overwritten may be skipped.
     private boolean isAwaited(Version earlier, Version later) {
         long nowNanos = simulation.time().nowNanos();
-        boolean isOverwritten = versions.stream().anyMatch(one -> one.path().equals(earlier.path()) && one.token() > earlier.token() && one.closedNanos() <= nowNanos);
-        return !isOverwritten && (nowNanos - later.closedNanos() < PATIENCE_NANOS || (later.isNew() && earlier.path().startsWith(later.path().parent())));
+        boolean isOverwritten = versions.stream()
+                .anyMatch(one -> one.path().equals(earlier.path())
+                        && one.token() > earlier.token()
+                        && one.closedNanos() <= nowNanos);
+        return !isOverwritten
+                && (nowNanos - later.closedNanos() < PATIENCE_NANOS
+                        || (later.isNew()
+                                && earlier.path().startsWith(later.path().parent())));
     }
 
     /// @return 0 if the machine has no file at the path
     private static int shown(SimulatedMachine machine, RelativePath path) {
         SimulatedDisk.Inode file = machine.disk().findOrNull(machine.folder(), path);
-        return file == null || file.bytes.length < SimulatedUser.TOKEN_BYTES ? 0
+        return file == null || file.bytes.length < SimulatedUser.TOKEN_BYTES
+                ? 0
                 : Integer.parseInt(new String(file.bytes, 0, SimulatedUser.TOKEN_BYTES - 1, StandardCharsets.US_ASCII));
     }
 }

@@ -47,7 +47,8 @@ enum Routine {
             case TURNS -> author.turns();
             case ROTATION -> author.rotation();
             case DUMP -> author.dump();
-            case SWAP -> author.swap(); case COPY -> author.copy();
+            case SWAP -> author.swap();
+            case COPY -> author.copy();
         }
         // Files that no event reports are in the order of their times, which a coarse clock does not tell apart.
         long tickNanos = this == COPY || author.random.nextBoolean() ? 1 : 4 * MILLI;

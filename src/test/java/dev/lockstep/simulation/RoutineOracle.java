@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class RoutineOracle {
     private final Simulation simulation;
     private final Routine routine;
-    private final Script script; private final @Nullable OrderOracle order;
+    private final Script script;
+    private final @Nullable OrderOracle order;
     private final Map<SimulatedMachine, Follower> followers = new HashMap<>();
 
     /// Follows a name, as `tail -F` does.
@@ -38,7 +39,8 @@ final class RoutineOracle {
     RoutineOracle(Simulation simulation, Routine routine, Script script) {
         this.simulation = simulation;
         this.routine = routine;
-        this.script = script; this.order = routine == Routine.COPY ? new OrderOracle(simulation, script) : null;
+        this.script = script;
+        this.order = routine == Routine.COPY ? new OrderOracle(simulation, script) : null;
     }
 
     private static Stream<UserStep> steps(Script script) {
@@ -80,7 +82,8 @@ final class RoutineOracle {
                 case TURNS -> requireAllChunks(view);
                 case ROTATION -> requireEachLineOnce();
                 case DUMP -> requireWholeDump(view);
-                case SWAP -> requireOneSite(view); case COPY -> simulation.machines().forEach(this::observe);
+                case SWAP -> requireOneSite(view);
+                case COPY -> simulation.machines().forEach(this::observe);
             }
             return true;
         });

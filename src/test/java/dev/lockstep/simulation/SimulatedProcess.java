@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.Proposal;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -19,6 +18,7 @@ import dev.lockstep.history.ReadPoint;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Precedence;
+import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.CatalogDriver;
 import dev.lockstep.replica.FolderReplica;
@@ -120,24 +120,32 @@ final class SimulatedProcess {
                 store,
                 transfer(),
                 consensus::propose,
-                () -> simulation.hasTwoSites() ? 64 << 10 : 0, () -> Proposal.CHANGES_MAX,
+                () -> simulation.hasTwoSites() ? 64 << 10 : 0,
+                () -> Proposal.CHANGES_MAX,
                 proposal -> CommandCodec.encode(new Command.Propose(proposal)),
                 (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
                 task -> later(simulation.upTo(READING_TAKES_MAX), () -> read(task)),
                 () -> simulation.time().nowNanos() - clockAtNanos + 1,
                 machine,
                 () -> watch().drain(),
-                directory -> {}, directory -> watch().watchEmpty(directory), simulation.wholeTreeFilesMin(),
+                directory -> {},
+                directory -> watch().watchEmpty(directory),
+                simulation.wholeTreeFilesMin(),
                 simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1),
                 this::ended));
         replica = started;
         changes = new Changes(opened, new ReadPoint(consensus, opened), new LogProgress(0), started);
-        watch = new SimulatedWatch(machine.folder(), disk.there(machine.state(), ContentStore.STAGED), simulation.time(), machine.hintRandom(), hint -> {
-            if (isAlive) {
-                simulation.tell(machine, "hint", hint);
-                started.hint(hint);
-            }
-        });
+        watch = new SimulatedWatch(
+                machine.folder(),
+                disk.there(machine.state(), ContentStore.STAGED),
+                simulation.time(),
+                machine.hintRandom(),
+                hint -> {
+                    if (isAlive) {
+                        simulation.tell(machine, "hint", hint);
+                        started.hint(hint);
+                    }
+                });
         disk.watchBy(watch);
         started.prefer(machine.isReader() ? Precedence.THEIRS : Precedence.LOG);
         started.start(before, machine::syncPoint);

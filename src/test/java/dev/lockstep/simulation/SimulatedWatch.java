@@ -1,16 +1,16 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.content.StagedName;
-import java.nio.file.Path;
-import java.util.OptionalInt;
-import dev.lockstep.watch.Echo;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
+import dev.lockstep.watch.Echo;
 import dev.lockstep.watch.Hint;
 import dev.lockstep.watch.Hint.Cause;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -21,16 +21,20 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedWatch implements SimulatedDisk.Watcher {
     private static final long LATE_NANOS_MAX = Duration.ofMillis(8).toNanos();
 
-    private final Inode folder; private final Inode staged; private final Echo echo = new Echo(Path.of("staged"), StagedName::isOfNewEntry);
+    private final Inode folder;
+    private final Inode staged;
+    private final Echo echo = new Echo(Path.of("staged"), StagedName::isOfNewEntry);
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Consumer<Hint> sink;
-    private long lastNanos; private int renames;
+    private long lastNanos;
+    private int renames;
     private boolean isDeaf;
     private boolean hasMissed;
 
     SimulatedWatch(Inode folder, Inode staged, VirtualTime time, RandomGenerator random, Consumer<Hint> sink) {
-        this.folder = folder; this.staged = staged;
+        this.folder = folder;
+        this.staged = staged;
         this.time = time;
         this.random = random;
         this.sink = sink;
@@ -73,7 +77,9 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     @Override
     public void dirty(Inode directory, Name name, Cause cause) {
         RelativePath path = path(directory, name);
-        if (path != null && !echo.is(path, OptionalInt.empty(), cause == Cause.CLOSED)) { tell(new Hint.Dirty(path, cause)); }
+        if (path != null && !echo.is(path, OptionalInt.empty(), cause == Cause.CLOSED)) {
+            tell(new Hint.Dirty(path, cause));
+        }
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
@@ -17,6 +16,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.replica.FolderReplica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package dev.lockstep.watch;
 
-import java.io.OutputStream;
-import dev.lockstep.model.Name;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -49,10 +49,12 @@ class InotifyWatcherTest {
     void open() throws Exception {
         folder = Files.createDirectories(home.resolve("folder"));
         Files.createDirectories(folder.resolve("d/e"));
-        Files.createDirectory(home.resolve("staged")); root = NativeFolderRoot.open(folder);
+        Files.createDirectory(home.resolve("staged"));
+        root = NativeFolderRoot.open(folder);
         Set<Integer> before = instances();
         Path barrier = Files.createDirectories(home.resolve("barrier"));
-        watcher = new InotifyWatcher(root, barrier, new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
+        watcher = new InotifyWatcher(
+                root, barrier, new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
         instances = instances();
         instances.removeAll(before);
         watcher.start();
@@ -151,14 +153,18 @@ class InotifyWatcherTest {
     void drainEndsWhenTheQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
-        watcher = new InotifyWatcher(root, home.resolve("barrier"), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hint -> {
-            try {
-                isFull.await();
-                hints.add(hint);
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        watcher = new InotifyWatcher(
+                root,
+                home.resolve("barrier"),
+                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
+                hint -> {
+                    try {
+                        isFull.await();
+                        hints.add(hint);
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
         watcher.start();
         // In one read: another one, further on, gets nothing of such a file.
         int queued = Integer.parseInt(Files.readAllLines(Path.of("/proc/sys/fs/inotify/max_queued_events"))
@@ -181,7 +187,11 @@ class InotifyWatcherTest {
         drain();
         assertThat(hints).isEmpty();
         watcher.close();
-        watcher = new InotifyWatcher(root, home.resolve("barrier"), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
+        watcher = new InotifyWatcher(
+                root,
+                home.resolve("barrier"),
+                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
+                hints::add);
         watcher.start();
         Files.writeString(folder.resolve(".lockstep/staged/f"), "x");
         Files.writeString(folder.resolve("lost+found/f"), "x");

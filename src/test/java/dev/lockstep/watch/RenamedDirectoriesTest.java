@@ -1,10 +1,10 @@
 package dev.lockstep.watch;
 
-import dev.lockstep.model.Name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.RenameMode;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,11 @@ class RenamedDirectoriesTest {
         folder = Files.createDirectories(home.resolve("folder"));
         root = NativeFolderRoot.open(home);
         watched = NativeFolderRoot.open(folder);
-        watcher = new InotifyWatcher(watched, Files.createDirectories(home.resolve("barrier")), new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), this::take);
+        watcher = new InotifyWatcher(
+                watched,
+                Files.createDirectories(home.resolve("barrier")),
+                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
+                this::take);
         watcher.start();
     }
 

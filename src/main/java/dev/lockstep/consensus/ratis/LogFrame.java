@@ -1,7 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.model.Bytes;
-import java.nio.ByteBuffer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -15,8 +14,9 @@ final class LogFrame {
     private LogFrame() {}
 
     static Message command(Bytes command) {
-        return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {COMMAND}).concat(UnsafeByteOperations.unsafeWrap(command.unsafeArray())));
-}
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {COMMAND})
+                .concat(UnsafeByteOperations.unsafeWrap(command.unsafeArray())));
+    }
 
     static Message nothing() {
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {NOTHING}));
@@ -32,5 +32,5 @@ final class LogFrame {
                     + ", which this version does not know: start this node with the version that the others run");
         }
         return Bytes.wrap(frame.substring(1).toByteArray());
-}
+    }
 }
