@@ -6,12 +6,15 @@ import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.ProposalRecord;
 import dev.lockstep.index.Spot;
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.Revision;
 import dev.lockstep.reconcile.Item;
+import dev.lockstep.reconcile.Step;
 import dev.lockstep.scan.Observation;
+import java.util.List;
 import java.util.Optional;
 
 /// Writes the outcomes of this node's proposals to the folder index. For the control loop.
@@ -107,5 +110,19 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             backlog.changed(directory);
             directory = index.record(directory.spot().directory());
         }
+    }
+
+    static ProposalRecord.RecordedChange part(Step.ProposedChange proposed) {
+        return new ProposalRecord.RecordedChange(kind(proposed.change()), proposed.agreed());
+    }
+
+    static ProposalRecord.Effect kind(Change change) {
+        return switch (change) {
+            case Change.Put _ -> ProposalRecord.Effect.PUT;
+            case Change.Move _ -> ProposalRecord.Effect.MOVE;
+            case Change.SetAttributes _, Change.Finish _, Change.Undone _ -> ProposalRecord.Effect.ATTRIBUTES;
+            case Change.Delete _, Change.Release _ -> ProposalRecord.Effect.DELETE;
+            case Change.Conditional(var _, List<Change> changes) -> kind(changes.getFirst());
+        };
     }
 }

@@ -124,7 +124,7 @@ final class UndoneLines implements TurnTaker {
         CompletableFuture<Boolean> areDecided = CompletableFuture.completedFuture(true);
         for (Change.Undone change : loaded.changes()) {
             CompletableFuture<Optional<Outcome>> decided = new CompletableFuture<>();
-            proposals.request(List.of(), change, new OpenProposals.Requested(Optional.empty(), "", decided));
+            proposals.request(List.of(), change, new Requested(Optional.empty(), "", decided));
             areDecided = areDecided.thenCombine(decided, (before, outcome) -> before && isFinal(outcome));
         }
         var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
