@@ -24,6 +24,7 @@ import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.model.StoreId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -83,10 +84,32 @@ final class FormatsTest {
                 .contains(new Command.Propose(
                         new Proposal(proposal.operation(), List.of(create(), Change.nothing()), List.of())));
 
-        formats.reported(WEB2.store(), 3);
+        formats.reported(WEB2.store(), CommandCodec.FORMAT);
         assertThat(formats.behind()).isEmpty();
         assertThat(formats.encode(proposal).at(1)).as("the format").isEqualTo((byte) 3);
         assertThat(CommandCodec.decode(formats.encode(proposal))).contains(new Command.Propose(proposal));
+    }
+
+    @Test
+    void largerProposalsWaitUntilEveryMemberReadsThem() {
+        formats.reported(WEB2.store(), 3);
+        assertThat(formats.changesMax()).isEqualTo(64);
+        assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
+
+        formats.reported(WEB2.store(), 4);
+        assertThat(formats.changesMax()).isEqualTo(256);
+        byte[] larger = creations(65).unsafeArray().clone();
+        assertThat(larger[1]).as("the format").isEqualTo((byte) 4);
+        assertThat(CommandCodec.decode(Bytes.wrap(larger.clone()))).isPresent();
+        larger[1] = 3;
+        assertThat(CommandCodec.decode(Bytes.wrap(larger)))
+                .as("garbage, as it was to older builds")
+                .isEmpty();
+    }
+
+    private Bytes creations(int count) {
+        return formats.encode(
+                new Proposal(new OperationId(WEB1.node(), 1, 1), Collections.nCopies(count, create()), List.of()));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,26 @@ final class PartTest {
         byte[] other = bytes.clone();
         other[BYTES / 2] ^= 1;
         assertThat(news(before, cut(other, 0))).isBetween(1, 2);
+    }
+
+    /// Peers cut their own revision on request, so both ways have to give the same parts.
+    @Test
+    void partsThatAreCutInPassingAreTheSame() throws IOException {
+        KnownParts known = new KnownParts();
+        KnownParts.Cutting cutting = known.begin(BYTES).orElseThrow();
+        Random random = new Random(4);
+        for (int at = 0, length; at < BYTES; at += length) {
+            length = Math.min(BYTES - at, 1 + random.nextInt(300_000));
+            cutting.take(ByteBuffer.wrap(bytes, at, length));
+        }
+        Digest digest = Digest.of(Bytes.wrap(bytes));
+        cutting.end(digest);
+
+        List<Part> all = cut(bytes, 0);
+        assertThat(known.of(digest, 0, BYTES)).isEqualTo(all);
+        assertThat(known.of(digest, all.getFirst().length(), BYTES)).isEqualTo(all.subList(1, all.size()));
+        assertThat(known.of(digest, 1, BYTES)).as("no part begins there").isEmpty();
+        assertThat(known.of(Digest.of(Bytes.EMPTY), 0, BYTES)).isEmpty();
     }
 
     private static int news(List<Part> before, List<Part> now) {

@@ -218,13 +218,18 @@ final class Node {
         return String.join("\n", out);
     }
 
+    /// Has its virtual machine run commands of `jcmd`.
+    void diagnose(String... commands) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Path script = Files.write(home.resolve(id + ".jcmd"), List.of(commands));
+        Shell.run(home, List.of(jcmd, Long.toString(running().pid()), "-f", script.toString()), TERM_PATIENCE);
+    }
+
     /// The stacks of all threads, with the locks they wait for; or why there are none.
     String threads() {
         Path dump = home.resolve(id + ".threads");
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        String pid = Long.toString(running().pid());
         try {
-            Shell.run(home, List.of(jcmd, pid, "Thread.dump_to_file", "-overwrite", dump.toString()), TERM_PATIENCE);
+            diagnose("Thread.dump_to_file -overwrite " + dump);
             return "--- threads of " + id + "\n" + Files.readString(dump);
         } catch (IOException | IllegalStateException e) {
             return "--- no threads of " + id + ": " + e;

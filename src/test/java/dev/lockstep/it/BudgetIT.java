@@ -1,0 +1,100 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.it.Counting.Count;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The work for one file of a burst, counted on real nodes. Unlike a time, a count does not depend on how fast the
+/// machine is today. **Budgets are only ever lowered.**
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class BudgetIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final int FILES_IN_DIRECTORY = 100;
+    private static final int SMALL_FILES = 3000;
+    private static final int MEDIUM_FILES = 300;
+
+    // In the order of Count: system calls, store operations, hash passes, comparisons, allocated KB.
+    private static final Budget SMALL =
+            new Budget(List.of(12.0, 16.0, 1.2, 1.4, 60.0), List.of(12.0, 16.0, 1.2, 0.3, 42.0));
+    private static final Budget MEDIUM =
+            new Budget(List.of(38.0, 18.0, 1.2, 1.4, 170.0), List.of(33.0, 20.0, 1.2, 0.3, 60.0));
+    private static final Budget DELETED =
+            new Budget(List.of(17.0, 30.0, 0.1, 1.3, 70.0), List.of(22.0, 30.0, 0.1, 0.5, 48.0));
+
+    private record Budget(List<Double> origin, List<Double> receiver) {}
+
+    private final SoftAssertions budgets = new SoftAssertions();
+
+    @Test
+    void workForOneFileStaysWithinItsBudget() throws Exception {
+        try (LocalCluster cluster = LocalCluster.founded()) {
+            sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
+            sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
+            sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
+            // Methods are counted once their classes are loaded.
+            run(cluster, "cp -r ../first .");
+
+            count(cluster, "small", "cp -r ../small .", SMALL_FILES, SMALL);
+            count(cluster, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
+            count(cluster, "deleted", "rm -r small", SMALL_FILES, DELETED);
+
+            cluster.awaitSame(SOON);
+            assertThat(cluster.node(2).folder().resolve("medium/0/0")).hasSize(100_000);
+            assertThat(cluster.node(2).folder().resolve("small")).doesNotExist();
+        }
+        budgets.assertAll();
+    }
+
+    private void count(LocalCluster cluster, String name, String script, int files, Budget budget) throws Exception {
+        Counting origin = Counting.begin(cluster.node(1), cluster.home().resolve(name + "-origin.jfr"));
+        Counting receiver = Counting.begin(cluster.node(2), cluster.home().resolve(name + "-receiver.jfr"));
+        run(cluster, script);
+        judge(name + ", origin", origin.end(), files, budget.origin());
+        judge(name + ", receiver", receiver.end(), files, budget.receiver());
+    }
+
+    private void judge(String whose, Map<Count, Double> counts, int files, List<Double> budget) {
+        for (Count count : Count.values()) {
+            double each = counts.get(count) / files;
+            System.out.printf("%s: %s %.2f%n", whose, count, each);
+            budgets.assertThat(each).as("%s: %s", whose, count).isLessThanOrEqualTo(budget.get(count.ordinal()));
+        }
+    }
+
+    /// The barrier begins once the mark has arrived: earlier it would hurry files, which is more work.
+    private static void run(LocalCluster cluster, String script) throws Exception {
+        Path mark = Path.of("done-" + System.nanoTime());
+        Shell.in(cluster.node(1).folder(), script + "; touch " + mark);
+        for (Node node : cluster.nodes()) {
+            Await.until(
+                    "the mark is on " + node.id(),
+                    SOON,
+                    () -> Files.exists(node.folder().resolve(mark)));
+        }
+        Await.until(
+                "the barrier has passed",
+                SOON,
+                () -> cluster.node(1).face().sync(true, SOON).statusCode() == 200);
+    }
+
+    private static void sources(Path root, int files, int sizeBytes) throws IOException {
+        Random random = new Random(files);
+        byte[] content = new byte[sizeBytes];
+        for (int i = 0; i < files; i++) {
+            Path directory = Files.createDirectories(root.resolve(Integer.toString(i / FILES_IN_DIRECTORY)));
+            random.nextBytes(content);
+            Files.write(directory.resolve(Integer.toString(i % FILES_IN_DIRECTORY)), content);
+        }
+    }
+}

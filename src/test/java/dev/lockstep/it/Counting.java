@@ -1,0 +1,107 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordedMethod;
+import jdk.jfr.consumer.RecordingFile;
+
+/// Counts the work of a running node with the JDK's flight recorder. The program has no code for it.
+final class Counting {
+    private final Node node;
+    private final Path file;
+
+    /// What is counted, and the methods whose calls are its count.
+    enum Count {
+        /// On the folder, its watch and the contents. Those of the stores and of the network are not among them.
+        SYSTEM_CALLS("dev.lockstep.folder.NativeCalls::call"),
+        STORE_OPERATIONS(
+                "dev.lockstep.folder.rocksdb.RocksIndexStore::get",
+                "dev.lockstep.folder.rocksdb.RocksIndexStore::scan",
+                "dev.lockstep.catalog.rocksdb.Generation$Reading::get",
+                "dev.lockstep.catalog.rocksdb.Generation$Reading::scan",
+                "org.rocksdb.AbstractWriteBatch::put",
+                "org.rocksdb.AbstractWriteBatch::delete"),
+        HASH_PASSES("dev.lockstep.model.Digest::finish"),
+        COMPARISONS("dev.lockstep.scan.FolderScanner::compare"),
+        ALLOCATED_KB;
+
+        private final String methods;
+
+        Count(String... methods) {
+            this.methods = String.join(";", methods);
+        }
+
+        private Stream<String> methods() {
+            return Stream.of(methods.split(";")).filter(method -> !method.isEmpty());
+        }
+    }
+
+    private Counting(Node node, Path file) {
+        this.node = node;
+        this.file = file;
+    }
+
+    static Counting begin(Node node, Path file) throws IOException, InterruptedException {
+        String methods = Stream.of(Count.values()).flatMap(Count::methods).collect(Collectors.joining(";"));
+        node.diagnose(
+                "JFR.start name=counts settings=none +jdk.GCHeapSummary#enabled=true +jdk.MethodTiming#enabled=true"
+                        + " +jdk.MethodTiming#period=endChunk +jdk.MethodTiming#filter=" + methods,
+                "GC.run");
+        return new Counting(node, file);
+    }
+
+    Map<Count, Double> end() throws IOException, InterruptedException {
+        node.diagnose("GC.run", "JFR.stop name=counts filename=" + file);
+        List<RecordedEvent> events = RecordingFile.readAllEvents(file);
+        Map<String, Long> calls = calls(events);
+        Map<Count, Double> counts = new EnumMap<>(Count.class);
+        for (Count count : Count.values()) {
+            // A method that was renamed would count as no work.
+            assertThat(calls.keySet()).containsAll(count.methods().toList());
+            counts.put(count, count.methods().mapToDouble(calls::get).sum());
+        }
+        counts.put(Count.ALLOCATED_KB, allocatedBytes(events) / 1000.0);
+        return counts;
+    }
+
+    /// Methods of one name call each other, so the most frequent of them counts.
+    private static Map<String, Long> calls(List<RecordedEvent> events) {
+        Map<String, Long> calls = new HashMap<>();
+        for (RecordedEvent event : of("jdk.MethodTiming", events)) {
+            RecordedMethod method = event.getValue("method");
+            calls.merge(method.getType().getName() + "::" + method.getName(), event.getLong("invocations"), Math::max);
+        }
+        return calls;
+    }
+
+    /// What the heap has grown by between collections, from the first requested one on.
+    private static long allocatedBytes(List<RecordedEvent> events) {
+        long sum = 0;
+        long leftBytes = -1;
+        for (RecordedEvent event : of("jdk.GCHeapSummary", events)) {
+            if (event.getString("when").equals("After GC")) {
+                leftBytes = event.getLong("heapUsed");
+            } else if (leftBytes >= 0) {
+                sum += event.getLong("heapUsed") - leftBytes;
+            }
+        }
+        return sum;
+    }
+
+    private static List<RecordedEvent> of(String type, List<RecordedEvent> events) {
+        return events.stream()
+                .filter(event -> event.getEventType().getName().equals(type))
+                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                .toList();
+    }
+}
