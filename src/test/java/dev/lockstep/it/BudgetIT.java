@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -65,11 +66,11 @@ final class BudgetIT {
     }
 
     private void judge(String whose, Map<Count, Double> counts, int files, List<Double> budget) {
-        for (Count count : Count.values()) {
-            double each = counts.get(count) / files;
-            System.out.printf("%s: %s %.2f%n", whose, count, each);
-            budgets.assertThat(each).as("%s: %s", whose, count).isLessThanOrEqualTo(budget.get(count.ordinal()));
-        }
+        Iterator<Double> most = budget.iterator();
+        counts.forEach((count, sum) -> {
+            System.out.printf("%s: %s %.2f%n", whose, count, sum / files);
+            budgets.assertThat(sum / files).as("%s: %s", whose, count).isLessThanOrEqualTo(most.next());
+        });
     }
 
     /// The barrier begins once the mark has arrived: earlier it would hurry files, which is more work.
