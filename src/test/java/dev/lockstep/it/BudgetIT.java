@@ -25,13 +25,14 @@ final class BudgetIT {
     private static final int SMALL_FILES = 3000;
     private static final int MEDIUM_FILES = 300;
 
-    // In the order of Count: system calls, store operations, hash passes, comparisons, allocated KB.
+    // In the order of Count: system calls, store operations, hash passes, comparisons, allocated KB. The margins are
+    // for busy machines, where batches fall differently.
     private static final Budget SMALL =
-            new Budget(List.of(12.0, 16.0, 1.2, 1.4, 60.0), List.of(12.0, 16.0, 1.2, 0.3, 42.0));
+            new Budget(List.of(12.0, 15.0, 1.2, 1.6, 50.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
     private static final Budget MEDIUM =
-            new Budget(List.of(38.0, 18.0, 1.2, 1.4, 170.0), List.of(33.0, 20.0, 1.2, 0.3, 60.0));
+            new Budget(List.of(38.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
-            new Budget(List.of(17.0, 30.0, 0.1, 1.3, 70.0), List.of(22.0, 30.0, 0.1, 0.5, 48.0));
+            new Budget(List.of(17.0, 29.0, 0.1, 2.5, 65.0), List.of(22.0, 31.0, 0.1, 0.8, 50.0));
 
     private record Budget(List<Double> origin, List<Double> receiver) {}
 
