@@ -25,6 +25,8 @@ final class Attempts {
     private final Map<Object, Attempt> failed = new HashMap<>();
     /// The time of the first problem of each step. Newer revisions of the entry do not change it.
     private final Map<Object, Long> explainedNanos = new HashMap<>();
+    /// Since when the content of a step could not be fetched.
+    private final Map<Object, Long> unfetchedNanos = new HashMap<>();
     /// In this pass; and in this one or the last.
     private final Set<Object> held = new HashSet<>();
 
@@ -85,6 +87,17 @@ final class Attempts {
         return explainedNanos.containsKey(subject);
     }
 
+    void notFetched(Object subject) {
+        unfetchedNanos.putIfAbsent(subject, clock.getAsLong());
+    }
+
+    /// Whether the step may fail for ever, so that later files do not wait for it.
+    boolean isHopeless(Object subject) {
+        Long sinceNanos = unfetchedNanos.get(subject);
+        return isExplained(subject)
+                || (sinceNanos != null && clock.getAsLong() - sinceNanos >= Predecessors.MARK_NANOS_MAX);
+    }
+
     boolean isAnyExplained() {
         return !explainedNanos.isEmpty();
     }
@@ -103,6 +116,7 @@ final class Attempts {
         held.clear();
         failed.values().removeIf(attempt -> attempt.dueNanos() - passNanos <= 0);
         explainedNanos.keySet().retainAll(failed.keySet());
+        unfetchedNanos.keySet().retainAll(failed.keySet());
     }
 
     /// The step waits for another one. It is not forgotten in this pass, and asks for no plan.
@@ -132,6 +146,7 @@ final class Attempts {
         wereHeld.remove(subject);
         failed.remove(subject);
         explainedNanos.remove(subject);
+        unfetchedNanos.remove(subject);
     }
 
     /// Nanoseconds until the next attempt, [Long#MAX_VALUE] if there is none.

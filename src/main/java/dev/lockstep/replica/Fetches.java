@@ -178,9 +178,11 @@ final class Fetches {
     private void ended(Content.File content, boolean isThere) {
         Set<Object> subjects = Objects.requireNonNull(waiting.remove(content)).subjects();
         boolean isNeeded = subjects.stream().anyMatch(attempts::isWaiting);
-        if (isThere && isNeeded) {
+        if (!isThere) {
+            subjects.forEach(attempts::notFetched);
+        } else if (isNeeded) {
             subjects.forEach(attempts::retryNow);
-        } else if (isThere) {
+        } else {
             try {
                 contents.stagedToHistory(content.digest());
             } catch (IOException staysStaged) {

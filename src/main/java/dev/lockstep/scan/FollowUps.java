@@ -7,7 +7,7 @@ import dev.lockstep.scan.DirtyPaths.Use;
 import dev.lockstep.scan.FolderScanner.Cause;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what follows from a comparison: whether the path is compared again, and whether it is listed as a problem.
+/// Decides after a comparison whether the path is compared again, and whether it is listed as a problem.
 final class FollowUps {
     private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
     private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;

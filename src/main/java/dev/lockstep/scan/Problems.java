@@ -11,7 +11,7 @@ public final class Problems {
 
     private final TreeMap<RelativePath, String> reasons = new TreeMap<>();
 
-    synchronized void put(RelativePath path, String reason) {
+    public synchronized void put(RelativePath path, String reason) {
         if (reasons.size() < KEPT_MAX || reasons.containsKey(path)) {
             reasons.put(path, reason);
         }

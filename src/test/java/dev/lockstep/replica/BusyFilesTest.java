@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -50,11 +52,14 @@ final class BusyFilesTest {
         assertCommitted("third");
     }
 
-    /// A write through a mapping causes no event.
+    /// A write through a mapping causes no event. A file that was read right after a write is compared once more.
     @Test
     void whatNoEventTellsOfIsFoundWhenItIsSettled() throws Exception {
+        InstantSource running = solo.wallClock;
+        solo.wallClock = InstantSource.fixed(Instant.now());
         writeWhileUnderWay(null);
         awaitDecided();
+        solo.wallClock = running;
         solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
         assertCommitted("third");
     }

@@ -173,7 +173,7 @@ final class RacyStampsTest {
             if (method.getName().equals("clockTickNanos")) {
                 return TICK_NANOS;
             }
-            if (method.getName().equals("openRead")
+            if (method.getName().matches("openRead|openFound")
                     && given != null
                     && RelativePath.of("a").equals(given[0])) {
                 reads.incrementAndGet();

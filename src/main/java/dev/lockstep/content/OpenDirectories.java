@@ -1,0 +1,7 @@
+package dev.lockstep.content;
+
+/// The directories that [ContentStore#stay] keeps open for one thread.
+public interface OpenDirectories extends AutoCloseable {
+    @Override
+    void close();
+}
