@@ -7,11 +7,11 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.DirtyPaths;
 import dev.lockstep.watch.Hint;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +44,7 @@ final class BusyFilesTest {
     /// Otherwise a file that changes all the time would cause an endless row of proposals.
     @Test
     void whatIsWrittenMeanwhileIsLeftUntilItIsSettled() throws Exception {
-        int proposals = writeWhileUnderWay(Hint.Cause.MODIFIED);
+        int proposals = writeWhileUnderWay(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
         awaitDecided();
         assertThat(solo.status().isSettled()).isFalse();
         assertThat(solo.proposals()).isEqualTo(proposals);
@@ -52,30 +52,29 @@ final class BusyFilesTest {
         assertCommitted("third");
     }
 
-    /// A write through a mapping causes no event. A file that was read right after a write is compared once more.
+    /// A write through a mapping causes no event. The mapping keeps the file open.
     @Test
     void whatNoEventTellsOfIsFoundWhenItIsSettled() throws Exception {
-        InstantSource running = solo.wallClock;
-        solo.wallClock = InstantSource.fixed(Instant.now());
-        writeWhileUnderWay(null);
-        awaitDecided();
-        solo.wallClock = running;
-        solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
-        assertCommitted("third");
+        try (var _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            writeWhileUnderWay(Hint.Cause.MODIFIED, null);
+            awaitDecided();
+            solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
+            assertCommitted("third");
+        }
     }
 
     @Test
     void whatWasClosedMeanwhileIsProposedAtOnce() throws Exception {
-        writeWhileUnderWay(Hint.Cause.CLOSED);
+        writeWhileUnderWay(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }
 
     /// @return the number of proposals, including the first
-    private int writeWhileUnderWay(Hint.@Nullable Cause told) throws IOException {
+    private int writeWhileUnderWay(Hint.Cause first, Hint.@Nullable Cause told) throws IOException {
         int before = solo.proposals();
         CompletableFuture<Void> hold = solo.holdProposals();
         Files.writeString(file, "second");
-        solo.replica().hint(new Hint.Dirty(A, Hint.Cause.CLOSED));
+        solo.replica().hint(new Hint.Dirty(A, first));
         solo.until(() -> solo.proposals() == before + 1);
         Files.writeString(file, "third");
         if (told != null) {

@@ -141,6 +141,11 @@ final class KnownFailuresTest {
         happens(961.073, new Happening.Started(1));
         happens(961.073, new Happening.Started(2));
         happens(1161.328, new Happening.Killed(1, 4));
+        acts(1661.328, 3, new UserStep.Close(9000012), 0);
+        happens(1661.328, new Happening.Started(1));
+        happens(1661.328, new Happening.Started(3));
+        // The conflict copies wait a minute for the lost file, and no longer.
+        acts(90_000, 3, new UserStep.MakeSymlink(at("later"), "nowhere"), 0);
         assertShows(
                 new Setting(324554, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false),
                 "node \\d (is not settled|has at a: nothing).*");
