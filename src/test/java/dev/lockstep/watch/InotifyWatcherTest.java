@@ -87,7 +87,11 @@ class InotifyWatcherTest {
     @Test
     void fileThatAKillLeftInTheMiddleOfADrainFailsNoLaterOne() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
-        drain();
+        // Only a drain that finds events on their way needs a file.
+        for (int i = 0; i < 10_000 && Files.exists(left); i++) {
+            Files.writeString(folder.resolve("f"), "x");
+            drain();
+        }
         assertThat(left).doesNotExist();
     }
 

@@ -1,7 +1,7 @@
 package dev.lockstep.content;
 
 /// The directories that [ContentStore#stay] keeps open for one thread.
-public interface OpenDirectories extends AutoCloseable {
+public interface HeldDirectories extends AutoCloseable {
     @Override
     void close();
 }
