@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The work for one file of a burst, counted on real nodes. Unlike a time, a count does not depend on how fast the
-/// machine is today. **Budgets are only ever lowered.**
+/// machine is today. **Budgets are only ever lowered.** `./test` runs it alone: nodes that wait for the processor plan
+/// the same files more often.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class BudgetIT {
     private static final Duration SOON = Duration.ofMinutes(2);
