@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,26 @@ final class LateWritesTest {
                             .violations())
                     .as("offset %d", offset)
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void killWhileAnExchangeIsUndoneDeletesNothing() {
+        for (int offset = -1; offset <= 16; offset++) {
+            lines.clear();
+            save(700, 80);
+            acts(2_000, 2, new UserStep.Open(2, FILE, UserStep.Opening.APPEND), 0);
+            save(3_000, 80);
+            int operation = operationsBefore("EXCHANGE", 3_001) + offset;
+            lines.add(new Script.Line(3_001 * MILLI, new Script.Happening.Killed(2, operation)));
+            acts(3_500, 2, new UserStep.Write(2, 7, 1), 0);
+            lines.add(new Script.Line(4_000 * MILLI, new Script.Happening.Started(2)));
+            acts(6_000, 2, new UserStep.Close(2), 0);
+
+            Simulation.Ending ending = Simulation.run(new Script(SETTING, lines), snapshots, null);
+
+            assertThat(ending.violations()).as("offset %d", offset).isEmpty();
+            assertThat(ending.paths()).as("offset %d", offset).contains(FILE).hasSize(2);
         }
     }
 
