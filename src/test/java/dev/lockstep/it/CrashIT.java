@@ -282,7 +282,7 @@ final class CrashIT {
     void nodeWithoutMemoryEnds() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
-        victim.startWith(List.of("-Xms8m", "-Xmx14m"));
+        victim.startWith(List.of("-Xms14m", "-Xmx14m", "-XX:MaxNewSize=4m"));
         victim.start();
         AtomicInteger round = new AtomicInteger();
         Await.until("it has ended", SOON, () -> {
