@@ -29,7 +29,9 @@ final class BudgetIT {
     // In the order of Count: system calls, store operations, hash passes, comparisons, allocated KB. The margins are
     // for busy machines, where batches fall differently.
     private static final Budget SMALL =
-            new Budget(List.of(12.0, 15.0, 1.2, 1.6, 50.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
+            new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
+    // A follower sends its proposals to the leader, which copies each content three times more.
+    private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 58.0), SMALL.receiver());
     private static final Budget MEDIUM =
             new Budget(List.of(38.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
@@ -44,13 +46,17 @@ final class BudgetIT {
         try (LocalCluster cluster = LocalCluster.founded()) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
+            sources(cluster.home().resolve("other"), SMALL_FILES / 2, 4_000);
             sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
             // Methods are counted once their classes are loaded.
-            run(cluster, "cp -r ../first .");
+            Node leader = cluster.leader();
+            Node follower = cluster.followers().getFirst();
+            run(cluster, leader, "cp -r ../first .");
 
-            count(cluster, "small", "cp -r ../small .", SMALL_FILES, SMALL);
-            count(cluster, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
-            count(cluster, "deleted", "rm -r small", SMALL_FILES, DELETED);
+            count(cluster, leader, "small", "cp -r ../small .", SMALL_FILES, SMALL);
+            count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
+            count(cluster, leader, "deleted", "rm -r small", SMALL_FILES, DELETED);
+            count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES / 2, FORWARDED);
 
             cluster.awaitSame(SOON);
             assertThat(cluster.node(2).folder().resolve("medium/0/0")).hasSize(100_000);
@@ -59,10 +65,12 @@ final class BudgetIT {
         budgets.assertAll();
     }
 
-    private void count(LocalCluster cluster, String name, String script, int files, Budget budget) throws Exception {
-        Counting origin = Counting.begin(cluster.node(1), cluster.home().resolve(name + "-origin.jfr"));
-        Counting receiver = Counting.begin(cluster.node(2), cluster.home().resolve(name + "-receiver.jfr"));
-        run(cluster, script);
+    private void count(LocalCluster cluster, Node writer, String name, String script, int files, Budget budget)
+            throws Exception {
+        Counting origin = Counting.begin(writer, cluster.home().resolve(name + "-origin.jfr"));
+        Counting receiver =
+                Counting.begin(cluster.followers().getLast(), cluster.home().resolve(name + "-receiver.jfr"));
+        run(cluster, writer, script);
         judge(name + ", origin", origin.end(), files, budget.origin());
         judge(name + ", receiver", receiver.end(), files, budget.receiver());
     }
@@ -76,9 +84,9 @@ final class BudgetIT {
     }
 
     /// The barrier begins once the mark has arrived: earlier it would hurry files, which is more work.
-    private static void run(LocalCluster cluster, String script) throws Exception {
+    private static void run(LocalCluster cluster, Node writer, String script) throws Exception {
         Path mark = Path.of("done-" + System.nanoTime());
-        Shell.in(cluster.node(1).folder(), script + "; touch " + mark);
+        Shell.in(writer.folder(), script + "; touch " + mark);
         for (Node node : cluster.nodes()) {
             Await.until(
                     "the mark is on " + node.id(),
@@ -88,7 +96,7 @@ final class BudgetIT {
         Await.until(
                 "the barrier has passed",
                 SOON,
-                () -> cluster.node(1).face().sync(true, SOON).statusCode() == 200);
+                () -> writer.face().sync(true, SOON).statusCode() == 200);
     }
 
     private static void sources(Path root, int files, int sizeBytes) throws IOException {
