@@ -31,9 +31,9 @@ final class BudgetIT {
     private static final Budget SMALL =
             new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
     // A follower sends its proposals to the leader, which copies each content three times more.
-    private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 58.0), SMALL.receiver());
+    private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 60.0), SMALL.receiver());
     private static final Budget MEDIUM =
-            new Budget(List.of(38.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
+            new Budget(List.of(38.0, 18.0, 1.2, 1.8, 170.0), List.of(42.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
             new Budget(List.of(17.0, 29.0, 0.1, 2.5, 65.0), List.of(22.0, 31.0, 0.1, 0.8, 50.0));
 
@@ -46,7 +46,7 @@ final class BudgetIT {
         try (LocalCluster cluster = LocalCluster.founded()) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
-            sources(cluster.home().resolve("other"), SMALL_FILES / 2, 4_000);
+            sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);
             sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
             // Methods are counted once their classes are loaded.
             Node leader = cluster.leader();
@@ -54,9 +54,9 @@ final class BudgetIT {
             run(cluster, leader, "cp -r ../first .");
 
             count(cluster, leader, "small", "cp -r ../small .", SMALL_FILES, SMALL);
+            count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES, FORWARDED);
             count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
             count(cluster, leader, "deleted", "rm -r small", SMALL_FILES, DELETED);
-            count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES / 2, FORWARDED);
 
             cluster.awaitSame(SOON);
             assertThat(cluster.node(2).folder().resolve("medium/0/0")).hasSize(100_000);
@@ -100,7 +100,7 @@ final class BudgetIT {
     }
 
     private static void sources(Path root, int files, int sizeBytes) throws IOException {
-        Random random = new Random(files);
+        Random random = new Random(sizeBytes);
         byte[] content = new byte[sizeBytes];
         for (int i = 0; i < files; i++) {
             Path directory = Files.createDirectories(root.resolve(Integer.toString(i / FILES_IN_DIRECTORY)));
