@@ -33,9 +33,9 @@ final class BudgetIT {
     // A follower sends its proposals to the leader, which copies each content three times more.
     private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 60.0), SMALL.receiver());
     private static final Budget MEDIUM =
-            new Budget(List.of(38.0, 18.0, 1.2, 1.8, 170.0), List.of(42.0, 19.0, 1.2, 0.3, 56.0));
+            new Budget(List.of(34.0, 18.0, 1.2, 2.5, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
-            new Budget(List.of(17.0, 29.0, 0.1, 2.5, 65.0), List.of(22.0, 31.0, 0.1, 0.8, 50.0));
+            new Budget(List.of(8.0, 29.0, 0.1, 2.5, 65.0), List.of(20.0, 31.0, 0.1, 0.8, 50.0));
 
     private record Budget(List<Double> origin, List<Double> receiver) {}
 
@@ -53,9 +53,10 @@ final class BudgetIT {
             Node follower = cluster.followers().getFirst();
             run(cluster, leader, "cp -r ../first .");
 
+            // The few files first: background work for a burst before them would count ten times as much.
+            count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
             count(cluster, leader, "small", "cp -r ../small .", SMALL_FILES, SMALL);
             count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES, FORWARDED);
-            count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
             count(cluster, leader, "deleted", "rm -r small", SMALL_FILES, DELETED);
 
             cluster.awaitSame(SOON);
