@@ -30,10 +30,10 @@ final class BudgetIT {
     // for busy machines, where batches fall differently.
     private static final Budget SMALL =
             new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
-    // A follower sends its proposals to the leader, which copies each content three times more.
-    private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 60.0), SMALL.receiver());
+    // A follower also sends each content to the leader, and receives it again with the log.
+    private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 50.0), SMALL.receiver());
     private static final Budget MEDIUM =
-            new Budget(List.of(34.0, 18.0, 1.2, 2.5, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
+            new Budget(List.of(34.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
             new Budget(List.of(8.0, 29.0, 0.1, 2.5, 65.0), List.of(20.0, 31.0, 0.1, 0.8, 50.0));
 
