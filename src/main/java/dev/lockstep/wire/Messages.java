@@ -2,11 +2,14 @@ package dev.lockstep.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import dev.lockstep.model.Bytes;
+import java.io.IOException;
 
 /// Converts messages and their fields to and from [Bytes].
 public final class Messages {
@@ -17,6 +20,21 @@ public final class Messages {
 
     public static Bytes encode(MessageLite message) {
         return Bytes.wrap(message.toByteArray());
+    }
+
+    /// Encodes a message and one more field of bytes, all but the value of that field, which has to follow.
+    public static Bytes encodeUpToValue(MessageLite message, int fieldNumber, int valueBytes) {
+        int size = message.getSerializedSize() + CodedOutputStream.computeUInt32Size(fieldNumber, valueBytes);
+        byte[] bytes = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            message.writeTo(out);
+            out.writeTag(fieldNumber, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(valueBytes);
+        } catch (IOException tooSmall) {
+            throw new IllegalStateException("the size was computed wrongly", tooSmall);
+        }
+        return Bytes.wrap(bytes);
     }
 
     /// The message shares the array of `bytes`.

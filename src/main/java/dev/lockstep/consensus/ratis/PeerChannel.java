@@ -3,6 +3,7 @@ package dev.lockstep.consensus.ratis;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.model.Address;
+import dev.lockstep.model.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -64,11 +65,11 @@ final class PeerChannel {
     }
 
     /// @param isDirect whether the answer may be delivered on the network thread
-    CompletableFuture<byte[]> call(
-            Address peer, MethodDescriptor<byte[], byte[]> method, byte[] frame, Deadline deadline, boolean isDirect) {
-        Exchange exchange = new Exchange(peer, frame.length, deadline);
+    CompletableFuture<Bytes> call(
+            Address peer, MethodDescriptor<Frame, Frame> method, Frame frame, Deadline deadline, boolean isDirect) {
+        Exchange exchange = new Exchange(peer, frame.size(), deadline);
         CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(exchange);
-        ClientCall<byte[], byte[]> call =
+        ClientCall<Frame, Frame> call =
                 channel.newCall(method, isDirect ? options.withExecutor(Runnable::run) : options);
         ClientCalls.asyncUnaryCall(call, frame, exchange);
         exchange.watch(call);
@@ -88,8 +89,8 @@ final class PeerChannel {
     }
 
     /// One call.
-    private final class Exchange extends ClientStreamTracer.Factory implements StreamObserver<byte[]> {
-        private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    private final class Exchange extends ClientStreamTracer.Factory implements StreamObserver<Frame> {
+        private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
         private final Connection used = connection;
         private final long beganNanos = System.nanoTime();
         private final Address peer;
@@ -159,8 +160,8 @@ final class PeerChannel {
         }
 
         @Override
-        public void onNext(byte[] value) {
-            answer.complete(value);
+        public void onNext(Frame value) {
+            answer.complete(value.joined());
         }
 
         @Override

@@ -35,7 +35,7 @@ final class ProposalOrder {
     private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
 
     /// An encoded proposal, and the stream that its number belongs to.
-    record Numbered(long stream, Bytes frame) {}
+    record Numbered(long stream, Frame frame) {}
 
     /// Numbers a proposal to the leader, in the order of the calls.
     synchronized Numbered number(Member to, Bytes command) {
@@ -46,9 +46,8 @@ final class ProposalOrder {
         Wire.NumberedProposal proposal = Wire.NumberedProposal.newBuilder()
                 .setStream(stream)
                 .setNumber(nextNumber++)
-                .setCommand(Messages.share(command))
                 .build();
-        return new Numbered(stream, Messages.encode(proposal));
+        return new Numbered(stream, Frame.of(command).within(proposal, Wire.NumberedProposal.COMMAND_FIELD_NUMBER));
     }
 
     /// Starts a new stream, so that later proposals do not wait for the failed one.
