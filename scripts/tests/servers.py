@@ -247,12 +247,23 @@ def differences(servers):
     return told
 
 
+def confirm_deletions(servers: list[Server]) -> None:
+    """An editor may delete more than half of the files while its node is down. The node then waits for an administrator.
+    If it took files for missing that are not, they are now deleted everywhere, and the comparison fails."""
+    for server in servers:
+        if "entries are missing" in " ".join(server.ask("status").stdout.split()):
+            print(f"  srv{server.number} has halted deletions, which are confirmed", flush=True)
+            server.ask("resume", "--deletions")
+
+
 def await_same(servers):
     """Returns after how many seconds all folders had all that was expected."""
     began = time.time()
     while found := differences(servers):
         if time.time() - began > 120:
             sys.exit("still not the same after 2 minutes:\n" + "\n".join(found[:20]))
+        if time.time() - began > 20:
+            confirm_deletions(servers)
         time.sleep(0.05 + (time.time() - began) / 4)
     return time.time() - began
 
