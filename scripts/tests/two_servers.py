@@ -163,6 +163,7 @@ class Site:
         run("fallocate", "-l", str(shutil.disk_usage(self.witness.home).free - 60 * MEGABYTE), filler)
         self.two.end(signal.SIGKILL)
         save(self.one, "waits", MEGABYTE)
+        says(self.one, "waits for room", "status")
         agree(self.one, "goes-on", 100)
         says(self.one, "The disk of srv3 is nearly full", "status")
         assert "waits" not in self.one.ask("ls").stdout

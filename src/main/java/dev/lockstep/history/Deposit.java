@@ -1,6 +1,7 @@
 package dev.lockstep.history;
 
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.Room;
 import dev.lockstep.model.Digest;
 import java.io.IOException;
@@ -86,8 +87,9 @@ public final class Deposit implements Room.Maker {
 
     @Override
     public void admit(long bytes) throws IOException {
-        if (store.room().bytes() < bytes + SPARE_BYTES) {
-            throw new IOException("the disk of the witness has no room for " + bytes + " bytes");
+        long lackingBytes = bytes + SPARE_BYTES - store.room().bytes();
+        if (lackingBytes > 0) {
+            throw LackOfRoom.forBytes(lackingBytes);
         }
     }
 }
