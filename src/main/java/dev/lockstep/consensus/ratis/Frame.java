@@ -108,7 +108,7 @@ record Frame(List<Bytes> pieces) {
         public int drainTo(OutputStream target) throws IOException {
             int size = available();
             for (ByteBuffer piece : pieces) {
-                target.write(piece.array(), piece.position(), piece.remaining());
+                target.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
                 piece.position(piece.limit());
             }
             return size;
