@@ -35,6 +35,7 @@ record ConfigFile(Path path, Map<String, String> values) {
     static final String ADVERTISE = "advertise";
     static final String SEND_RATE = "send-rate";
     static final String RECEIVE_RATE = "receive-rate";
+    static final String SECRET_FILE = "secret-file";
     static final String HTTP = "http";
     static final String LOG_FORMAT = "log-format";
     static final String CHECK_EVERY = "check-every";
@@ -46,6 +47,7 @@ record ConfigFile(Path path, Map<String, String> values) {
             STATE,
             LISTEN,
             ADVERTISE,
+            SECRET_FILE,
             HTTP,
             SEND_RATE,
             RECEIVE_RATE,
@@ -197,13 +199,23 @@ record ConfigFile(Path path, Map<String, String> values) {
     }
 
     /// Writes the values into the existing file, or into a new one that explains every key.
-    void write() throws IOException {
-        String text = Files.exists(path) ? text(SavedText.utf8(Bytes.wrap(Files.readAllBytes(path)))) : explained();
+    ///
+    /// @return whether the file has changed
+    boolean write() throws IOException {
+        String before = Files.exists(path) ? text(SavedText.utf8(Bytes.wrap(Files.readAllBytes(path)))) : null;
+        String text = before == null ? explained() : before;
+        TomlParseResult kept = Toml.parse(text);
         for (Map.Entry<String, String> value : values.entrySet()) {
-            text = with(text, value.getKey(), value.getValue());
+            if (!value.getValue().equals(String.valueOf(kept.get(List.of(value.getKey()))))) {
+                text = with(text, value.getKey(), value.getValue());
+            }
+        }
+        if (text.equals(before)) {
+            return false;
         }
         Files.createDirectories(path.toAbsolutePath().getParent());
         Files.writeString(path, text);
+        return true;
     }
 
     private static String explained() throws IOException {

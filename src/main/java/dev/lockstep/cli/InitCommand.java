@@ -1,11 +1,13 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.Joining;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,11 @@ final class InitCommand implements Callable<Integer> {
     public Integer call() {
         try {
             NodeConfig config = options.fresh(OwnAddress::usual);
+            Optional<Identity> member = Identity.read(config.state());
+            if (member.isPresent()) {
+                new SetUpAgain(options, config, member.get()).run(isOnlySetUp);
+                return ExitCode.OK;
+            }
             OwnAddress.requireOutside(config.address());
             boolean isNew = !Files.exists(config.folder());
             Joining founding = new Joining(config.home(), config.address(), config.bound());

@@ -2,8 +2,10 @@ package dev.lockstep.cli;
 
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.node.NodeConfig;
 import dev.lockstep.periodic.Defect;
 import dev.lockstep.state.DurableFiles;
+import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -49,6 +51,13 @@ final class LastWords {
 
     static void remove(Path state) throws IOException {
         Files.deleteIfExists(state.resolve(FILE));
+    }
+
+    /// @throws StartRefused if the node has ended because its cluster removed it
+    static void requireNotRemoved(NodeConfig config) throws StartRefused {
+        if (of(config.state()).equals(Optional.of(config.removalText()))) {
+            throw new StartRefused(config.removalText() + ": rm -r " + config.state());
+        }
     }
 
     /// @return empty if there is none, or this user may not read it

@@ -29,6 +29,7 @@ public final class Lockstep {
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             NodeCommand.class,
+            UpCommand.class,
             InitCommand.class,
             InviteCommand.class,
             JoinCommand.class,

@@ -1,8 +1,10 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.api.HttpsConfig;
+import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.cluster.Peers;
+import dev.lockstep.cluster.Secret;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Retention;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,6 +59,11 @@ final class NodeOptions {
             description =
                     "Address at which they reach it if that is not its own, as behind a forwarded port: HOST:PORT.")
     private @Nullable String advertise;
+
+    @Option(
+            names = "--secret-file",
+            description = "File with the secret by which `lockstep up` makes further machines members.")
+    private @Nullable String secretFile;
 
     @Option(names = "--http", description = "Address of the API on this machine (default: 127.0.0.1:9001).")
     private @Nullable String http;
@@ -143,6 +151,8 @@ final class NodeOptions {
             return now;
         };
         return node.advertising(settings.address(ConfigFile.ADVERTISE, node.listen()))
+                .admittingBy(Optional.ofNullable(settings.path(ConfigFile.SECRET_FILE))
+                        .map(Secret::new))
                 .limitedBy(new RateOptions.Followed(RateOptions.limits(settings), file(), reading));
     }
 
@@ -166,6 +176,7 @@ final class NodeOptions {
         given.put(ConfigFile.STATE, state);
         given.put(ConfigFile.LISTEN, listen);
         given.put(ConfigFile.ADVERTISE, advertise);
+        given.put(ConfigFile.SECRET_FILE, secretFile);
         given.put(ConfigFile.HTTP, http);
         given.put(ConfigFile.LOG_FORMAT, logFormat);
         given.put(ConfigFile.CHECK_EVERY, checkEvery);
@@ -213,10 +224,11 @@ final class NodeOptions {
         Address find() throws InvalidConfiguration;
     }
 
-    /// The configuration of a new node. On a machine that has a folder already, it is that of a further one.
+    /// The configuration of a new node. On a machine that has a folder already, it is that of a further one. If the
+    /// folder's node is set up already, the settings that are not given stay as they are.
     ///
     /// @param own finds the address for the other servers if none is given
-    NodeConfig fresh(Finder own) throws InvalidConfiguration {
+    NodeConfig fresh(Finder own) throws InvalidConfiguration, IOException {
         settings.addEnvironment();
         addOptions();
         NodeHome home = home();
@@ -225,6 +237,12 @@ final class NodeOptions {
             this.config = Folders.fileFor(home.folder(), first);
         }
         requireOwnFile(home);
+        if (isSetUp()) {
+            settings.add(ConfigFile.read(file()));
+            settings.addEnvironment();
+            addOptions();
+            home = home();
+        }
         boolean isFurther = Folders.isFurther(file(), first);
         Address listen = namedAddress(own);
         if (isFurther && !isAddressNamed()) {
@@ -235,7 +253,20 @@ final class NodeOptions {
                 : http();
         NodeConfig config = withLine(withTimes(new NodeConfig(home, listen, api, retention())), Map.of());
         config.check(Machine.real());
+        if (config.secret().isPresent()) {
+            config.secret().get().require();
+        }
         return config;
+    }
+
+    /// Whether the configuration file is that of a member.
+    private boolean isSetUp() throws InvalidConfiguration, IOException {
+        if (!Files.exists(file()) || ConfigFile.read(file()).get(ConfigFile.FOLDER) == null) {
+            return false;
+        }
+        NodeOptions kept = new NodeOptions();
+        kept.settings.add(ConfigFile.read(file()));
+        return Identity.read(kept.home().state()).isPresent();
     }
 
     private Address namedAddress(Finder otherwise) throws InvalidConfiguration {
@@ -285,7 +316,7 @@ final class NodeOptions {
         before = Files.exists(file()) ? Files.readAllBytes(file()) : null;
         boolean isSetUp = false;
         try {
-            toKeep(used).write();
+            boolean _ = toKeep(used).write();
             setUp.run();
             isSetUp = true;
         } finally {
@@ -314,6 +345,9 @@ final class NodeOptions {
         if (!used.address().equals(used.listen())) {
             values.put(ConfigFile.ADVERTISE, used.address().toString());
         }
+        used.secret()
+                .ifPresent(secret ->
+                        values.put(ConfigFile.SECRET_FILE, secret.file().toString()));
         values.put(ConfigFile.HTTP, used.http().toString());
         values.putAll(settings.texts(HistoryOptions.KEYS));
         values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE)));

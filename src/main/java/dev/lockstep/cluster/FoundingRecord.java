@@ -13,8 +13,8 @@ import java.util.UUID;
 
 /// A proposal to found a cluster of these stores. It is in force once each of them has stored it.
 ///
-/// @param attempt number of the record among those of its author, the member with the lowest node id
-/// @param members ordered by node id, not empty
+/// @param attempt number of the record among those of its author, the first member
+/// @param members not empty
 record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
     private static final String ATTEMPT = "attempt ";
 

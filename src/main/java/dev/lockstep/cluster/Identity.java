@@ -1,5 +1,6 @@
 package dev.lockstep.cluster;
 
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -105,7 +106,25 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
-    static Optional<Identity> read(Path state) throws IOException {
+    /// @throws StartRefused if this is the identity of another node
+    public void requireOf(NodeHome home) throws StartRefused {
+        if (!self.node().equals(home.node())) {
+            throw new StartRefused("the state directory " + home.state() + " is that of " + self.node() + ", not of "
+                    + home.node() + ": correct --id or --state");
+        }
+    }
+
+    /// Whether the invitation is known to be for this cluster: its maker is or was a member.
+    public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
+        return MemberList.has(members, invitation.member())
+                || MemberAddresses.open(new DurableFiles(), state)
+                        .book()
+                        .address(invitation.member())
+                        .isPresent();
+    }
+
+    /// @return empty if the state directory is that of no member
+    public static Optional<Identity> read(Path state) throws IOException {
         Optional<String> text = CheckedFile.read(state, FILE);
         if (text.isEmpty()) {
             return Optional.empty();

@@ -46,7 +46,7 @@ public record JoinTerms(Duty duty, Precedence precedence) {
     }
 
     /// Durable on return.
-    void write(NodeHome home) throws IOException {
+    public void write(NodeHome home) throws IOException {
         if (isWitness()) {
             // Who may enter the folder may read the cluster's files through the API.
             Files.setPosixFilePermissions(home.folder(), PosixFilePermissions.fromString("rwx------"));

@@ -2,7 +2,6 @@ package dev.lockstep.cluster;
 
 import dev.lockstep.consensus.NodeKey;
 import dev.lockstep.model.Member;
-import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.state.CheckedFile;
 import dev.lockstep.state.DurableFiles;
@@ -62,7 +61,7 @@ public final class LocalStore {
             requireOwnMarker(home, marker.get(), identity.isPresent());
         }
         if (identity.isPresent()) {
-            requireOwnState(home, identity.get());
+            identity.get().requireOf(home);
             requireOwnFolder(home, identity.get(), marker);
         }
         Optional<NodeKey> key = KeyFile.read(state);
@@ -92,14 +91,6 @@ public final class LocalStore {
                     + (isMember
                             ? FolderMarker.wayBack(home.folder(), home.state())
                             : FolderMarker.removal(home.folder())));
-        }
-    }
-
-    private static void requireOwnState(NodeHome home, Identity identity) throws StartRefused {
-        NodeId owner = identity.self().node();
-        if (!owner.equals(home.node())) {
-            throw new StartRefused("the state directory " + home.state() + " is that of " + owner + ", not of "
-                    + home.node() + ": correct --id or --state");
         }
     }
 

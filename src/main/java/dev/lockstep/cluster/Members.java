@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The members of a running cluster, and the commands that change them, one at a time. Thread-safe.
 public final class Members implements FoundingAnswers.MemberView {
@@ -33,6 +35,8 @@ public final class Members implements FoundingAnswers.MemberView {
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration APPLY_RETRY = Duration.ofMillis(2);
     private static final Duration INVITATION_LASTS = Duration.ofHours(1);
+
+    private static final Logger log = LoggerFactory.getLogger(Members.class);
 
     private final Member self;
     private final Consensus consensus;
@@ -125,6 +129,10 @@ public final class Members implements FoundingAnswers.MemberView {
     ///
     /// @return the complete command to run on the new server
     public String invite() throws IOException, InterruptedException {
+        return "lockstep join " + self.address() + " " + invitation();
+    }
+
+    Invitation invitation() throws IOException, InterruptedException {
         if (!self.store().isKey()) {
             throw new IOException("this cluster is bound to one machine (--peers) and has no keys: for several machines"
                     + " begin with `lockstep init`");
@@ -136,7 +144,7 @@ public final class Members implements FoundingAnswers.MemberView {
         }
         Invitation made = Invitation.by(self.store());
         decide(new Command.Invite(made.digest(), clock.millis() + INVITATION_LASTS.toMillis()));
-        return "lockstep join " + self.address() + " " + made;
+        return made;
     }
 
     /// Removes a member, once the servers that stay hold its contents. Its folder is left unchanged; its store can
@@ -147,12 +155,12 @@ public final class Members implements FoundingAnswers.MemberView {
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
-        return remove(node, _ -> isForced, survey);
+        return remove(required(node), _ -> isForced, survey);
     }
 
-    private List<String> remove(NodeId node, Predicate<Departure> isForced, Departure.Survey survey)
+    private List<String> remove(Member old, Predicate<Departure> isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
-        Member old = required(node);
+        NodeId node = old.node();
         if (all().size() == 1) {
             throw new IOException(node + " is the only member: to end the cluster, stop it");
         }
@@ -222,10 +230,34 @@ public final class Members implements FoundingAnswers.MemberView {
         }
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? " --reader" : "";
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
-                ? remove(node, departure -> isForced || !departure.isAnswering(), survey)
+                ? remove(required(node), departure -> isForced || !departure.isAnswering(), survey)
                 : List.of();
         return new Replaced(
                 self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty(), losses);
+    }
+
+    /// Removes the member that has the newcomer's name, if it is silent: the machine has come back with an empty disk.
+    /// Last copies of contents are given up only if the newcomer is at its address, too.
+    ///
+    /// @throws IOException if the member answers, or no majority does
+    void vacate(Member newcomer, Departure.Survey survey) throws IOException, InterruptedException {
+        Optional<Member> old =
+                member(newcomer.node()).filter(one -> !one.store().equals(newcomer.store()));
+        if (old.isEmpty()) {
+            return;
+        }
+        NodeId node = newcomer.node();
+        if (!survey.answering(List.of(node)).isEmpty() || witness().equals(Optional.of(node))) {
+            throw new IOException("the cluster has a node " + node + ": choose another name with --id");
+        }
+        Address last =
+                addresses.book().address(old.get().store()).orElse(old.get().address());
+        List<String> losses =
+                remove(old.get(), departure -> last.equals(newcomer.address()) && !departure.isAnswering(), survey);
+        log.atWarn()
+                .addKeyValue("node", node)
+                .addKeyValue("givenUp", losses)
+                .log("a member has come back without its state, and replaces itself");
     }
 
     /// Sets the address of a member that cannot announce it itself.

@@ -148,7 +148,7 @@ public final class OwnAddress {
                 + " --listen " + better);
     }
 
-    private static boolean isLiteral(String host) {
+    static boolean isLiteral(String host) {
         try {
             return InetAddress.ofLiteral(host).isLoopbackAddress();
         } catch (IllegalArgumentException name) {

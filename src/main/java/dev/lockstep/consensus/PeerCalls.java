@@ -31,6 +31,14 @@ public interface PeerCalls extends AutoCloseable {
     /// @param store   the only store that may answer; empty if any may
     /// @param address the last known one
     record Target(Optional<StoreId> store, Address address) {
+        /// In place of a key that is not known yet. No key has this digest.
+        public static final StoreId ANYBODY = new StoreId("0".repeat(32));
+
+        /// Whoever listens there, with any key. Its answers prove nothing.
+        public static Target anybodyAt(Address address) {
+            return new Target(Optional.of(ANYBODY), address);
+        }
+
         public static Target of(Member member) {
             return new Target(Optional.of(member.store()), member.address());
         }

@@ -3,6 +3,8 @@ package dev.lockstep.node;
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.cluster.Peers;
+import dev.lockstep.cluster.Secret;
+import dev.lockstep.consensus.RemovedFromCluster;
 import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -37,6 +40,7 @@ import java.util.regex.Pattern;
 /// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
 /// @param undoneAge how long the copies of undone files are kept; zero for ever
 /// @param rates  the current limits for far peers; asked each second
+/// @param secret by which machines are admitted without a token
 public record NodeConfig(
         NodeId node,
         Path folder,
@@ -48,7 +52,8 @@ public record NodeConfig(
         Retention retention,
         Duration checkEvery,
         Duration undoneAge,
-        Supplier<RateLimits> rates) {
+        Supplier<RateLimits> rates,
+        Optional<Secret> secret) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
     /// Maximum number of founding members.
     public static final int PEERS_MAX = 31;
@@ -71,7 +76,8 @@ public record NodeConfig(
                 retention,
                 CHECK_EVERY,
                 Duration.ZERO,
-                () -> RateLimits.NONE);
+                () -> RateLimits.NONE,
+                Optional.empty());
     }
 
     /// The same with the default limits for history.
@@ -92,30 +98,38 @@ public record NodeConfig(
                 retention,
                 CHECK_EVERY,
                 Duration.ZERO,
-                () -> RateLimits.NONE);
+                () -> RateLimits.NONE,
+                Optional.empty());
     }
 
     public NodeConfig checking(Duration every) {
-        return new NodeConfig(node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates);
+        return new NodeConfig(
+                node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates, secret);
     }
 
     public NodeConfig keepingUndone(Duration age) {
-        return new NodeConfig(node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates);
+        return new NodeConfig(
+                node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates, secret);
     }
 
     public NodeConfig advertising(Address outside) {
         return new NodeConfig(
-                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates);
+                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates, secret);
     }
 
     public NodeConfig listeningOn(Address inside) {
         return new NodeConfig(
-                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates);
+                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates, secret);
     }
 
     public NodeConfig limitedBy(Supplier<RateLimits> limits) {
         return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits);
+                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits, secret);
+    }
+
+    public NodeConfig admittingBy(Optional<Secret> known) {
+        return new NodeConfig(
+                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, rates, known);
     }
 
     /// The address of the node's socket, see [OwnAddress#toBind].
@@ -165,6 +179,11 @@ public record NodeConfig(
     /// The directory with the files whose changes this node has undone.
     public Path undone() {
         return state.resolve(UndoneFiles.DIRECTORY.toString());
+    }
+
+    /// The message with which this node ends if its cluster has removed it.
+    public String removalText() {
+        return String.valueOf(new RemovedFromCluster(node).getMessage());
     }
 
     public NodeHome home() {
@@ -267,6 +286,10 @@ public record NodeConfig(
         if (realFolder.startsWith(realState)) {
             throw new InvalidConfiguration("the folder " + folder + " lies inside the state directory " + state
                     + ": choose a --state elsewhere, or leave it out");
+        }
+        if (secret.isPresent() && real(secret.get().file()).startsWith(realFolder)) {
+            throw new InvalidConfiguration("the secret file " + secret.get().file()
+                    + " is in the folder, and would be replicated and kept in the history: move it elsewhere");
         }
         requireDirectory("folder", folder);
         requireParent();

@@ -68,6 +68,33 @@ final class SetUpIT {
     }
 
     @Test
+    void initAndJoinCanBeRepeated() throws Exception {
+        one.done(init(one, "--no-start", "--history-age", "400d"));
+        assertThat(one.done(init(one, "--no-start"))).startsWith("lockstep: nothing changed");
+        one.start(init(one));
+        assertThat(one.configuration()).content().contains("history-age = \"400d\"");
+        assertThat(one.done(init(one))).startsWith("lockstep: nothing changed").endsWith("and runs");
+        assertThat(one.run(init(one, "--id", "other")).output()).contains("is that of server1");
+
+        String invitation = one.invite();
+        two.join(invitation);
+        assertThat(two.done(two.joining(invitation))).startsWith("lockstep: nothing changed");
+        assertThat(two.done(two.joining(one.invite(), "--send-rate", "8Mbit"))).contains("changed the settings");
+        assertThat(two.run(two.joining(invitation, "--reader")).output()).contains("has joined as a server");
+        Shell.Ended foreign = two.run(two.joining("lockstep join " + one.address() + ":8001 " + TOKEN));
+        assertThat(foreign.output()).contains("the token is from no member that it knows");
+        assertThat(foreign.code()).isEqualTo(1);
+    }
+
+    @Test
+    void secretInTheFolderIsRefused() throws Exception {
+        Path secret = Files.writeString(Files.createDirectory(one.folder()).resolve("secret"), TOKEN);
+        Shell.Ended ended = one.run(init(one, "--secret-file", secret.toString()));
+        assertThat(ended.output()).contains("would be replicated");
+        assertThat(one.state()).doesNotExist();
+    }
+
+    @Test
     void amongSeveralAddressesTheNamedOneIsTaken() throws Exception {
         one.shell("ip address add 10.1.0.1/24 dev eth0");
         assertRefused(one, one.run(init(one)), "more than one address", one.address(), "10.1.0.1", "--listen");

@@ -109,7 +109,9 @@ final class Gate implements ServerInterceptor {
     ClientInterceptor meantFor(Target peer) {
         Metadata headers = new Metadata();
         build.write(headers);
-        peer.store().ifPresent(store -> headers.put(MEANT_FOR, store.value()));
+        peer.store()
+                .filter(store -> !store.equals(Target.ANYBODY))
+                .ifPresent(store -> headers.put(MEANT_FOR, store.value()));
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 

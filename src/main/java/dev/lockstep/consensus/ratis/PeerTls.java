@@ -1,6 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.NodeKey;
+import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.StoreId;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -19,8 +20,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /// Mutual TLS 1.3 between nodes, without a certificate authority: each side proves that it has its key. The
 /// calling side accepts only the key of the store that it calls; the TLS engine has the store id as the name of
-/// its peer. The called side accepts any key, and [Gate] checks at every message whether the key belongs to a
-/// member, because a connection may outlive the membership of the node that opened it.
+/// its peer, or [Target#ANYBODY]. The called side accepts any key, and [Gate] checks at every message whether the key
+/// belongs to a member, because a connection may outlive the membership of the node that opened it.
 final class PeerTls {
     private static final String ALIAS = "node";
     private static final String PROTOCOL = "TLSv1.3";
@@ -111,7 +112,8 @@ final class PeerTls {
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
             StoreId found = NodeKey.storeOf(chain[0].getPublicKey());
-            if (!found.value().equals(engine.getPeerHost())) {
+            boolean isAnybodyAsked = Target.ANYBODY.value().equals(engine.getPeerHost());
+            if (!isAnybodyAsked && !found.value().equals(engine.getPeerHost())) {
                 throw new CertificateException(gate.refused(
                         "node with key " + found,
                         "it answers at the address of the one with key " + engine.getPeerHost()));

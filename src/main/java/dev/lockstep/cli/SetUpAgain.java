@@ -1,0 +1,31 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.cluster.Identity;
+import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.StartRefused;
+import dev.lockstep.state.StateDirectory;
+import java.io.IOException;
+
+/// Makes `init`, `join` and `up` idempotent: on a member they keep the given settings and see to it that the node runs.
+record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
+    /// Begins the only line of a command that had nothing to do. Scripts look for it.
+    static final String UNCHANGED = "nothing changed: ";
+
+    /// @param isOnlySetUp whether to start and restart nothing
+    void run(boolean isOnlySetUp) throws StartRefused, IOException, InterruptedException {
+        identity.requireOf(config.home());
+        LastWords.requireNotRemoved(config);
+        boolean isChanged = options.toKeep(config).write();
+        boolean isRunning = StateDirectory.isInUse(config.state());
+        String member = config.node() + " is a member of cluster " + identity.cluster();
+        String changed = "changed the settings in " + options.file();
+        if (!isOnlySetUp && (!isRunning || (isChanged && InstalledService.runs(options.file())))) {
+            NodeRun.tell((isChanged ? changed + "; " : "") + member + ", and is started");
+            NodeRun.asInstalled(options, config, _ -> {});
+        } else if (isChanged) {
+            NodeRun.tell(changed + "; they take effect when the node is started again");
+        } else {
+            NodeRun.tell(UNCHANGED + member + (isRunning ? ", and runs" : ""));
+        }
+    }
+}
