@@ -55,9 +55,13 @@ final class LastWords {
 
     /// @throws StartRefused if the node has ended because its cluster removed it
     static void requireNotRemoved(NodeConfig config) throws StartRefused {
-        if (of(config.state()).equals(Optional.of(config.removalText()))) {
+        if (isRemoved(config)) {
             throw new StartRefused(config.removalText() + ": rm -r " + config.state());
         }
+    }
+
+    static boolean isRemoved(NodeConfig config) {
+        return of(config.state()).equals(Optional.of(config.removalText()));
     }
 
     /// @return empty if there is none, or this user may not read it

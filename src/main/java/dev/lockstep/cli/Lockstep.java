@@ -57,6 +57,7 @@ public final class Lockstep {
             ForgetCommand.class,
             ConflictsCommand.class,
             MembersCommand.class,
+            LeaveCommand.class,
             TransferLeaderCommand.class,
             RecoverCommand.class,
             ConfigCommand.class,

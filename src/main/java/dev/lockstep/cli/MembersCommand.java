@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,6 +18,8 @@ import tools.jackson.databind.JsonNode;
             MembersCommand.At.class,
         })
 final class MembersCommand implements Callable<Integer> {
+    static final String REMOVED = " is no member any more";
+
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final String FORCE = "Go on even if the majority or the last copies of files are lost with NODE.";
@@ -71,8 +74,7 @@ final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            return api.order(
-                    "/v1/members/remove", body(node, isForced), CHANGE_TIMEOUT, node + " is no member any more");
+            return api.run(client -> remove(client, node, isForced));
         }
     }
 
@@ -120,6 +122,10 @@ final class MembersCommand implements Callable<Integer> {
             String body = "{\"node\":\"" + Escape.json(node) + "\",\"address\":\"" + Escape.json(address) + "\"}";
             return api.order("/v1/members/address", body, CHANGE_TIMEOUT, node + " is looked for at " + address);
         }
+    }
+
+    static int remove(ApiClient client, String node, boolean isForced) throws IOException {
+        return ApiOptions.order(client, "/v1/members/remove", body(node, isForced), CHANGE_TIMEOUT, node + REMOVED);
     }
 
     private static String body(String node, boolean isForced) {

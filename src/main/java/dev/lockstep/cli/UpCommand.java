@@ -38,9 +38,9 @@ final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "Give up if this machine is no member after so long (default: 0, wait for ever).")
-    private long timeoutSeconds;
+            converter = Amount.Seconds.class,
+            description = "Give up if this machine is no member after so many seconds, or a time such as 5m.")
+    private int timeoutSeconds;
 
     @Mixin
     private NodeOptions options = new NodeOptions();

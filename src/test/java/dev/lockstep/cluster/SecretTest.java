@@ -57,7 +57,8 @@ final class SecretTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
     void fileSavedOnWindowsIsTheSameSecret(String charset) throws IOException {
-        Path file = Files.write(home.resolve("saved"), ("\ufeff" + OLD + " \r\n\r\n").getBytes(Charset.forName(charset)));
+        Path file =
+                Files.write(home.resolve("saved"), ("\ufeff" + OLD + " \r\n\r\n").getBytes(Charset.forName(charset)));
         assertThat(new Secret(file).check(secret(OLD).prove(MESSAGE, ONE, TWO), ONE, TWO))
                 .isEqualTo(MESSAGE);
     }

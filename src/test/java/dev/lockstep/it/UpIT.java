@@ -113,7 +113,11 @@ final class UpIT {
         Await.until("the file is back", SOON, () -> Files.exists(one.folder().resolve("file")));
         awaitMembers(two, 3, 1);
 
-        two.done("members", "remove", "server3");
+        Files.writeString(three.folder().resolve("last words"), "saved just before it leaves");
+        assertThat(three.done("leave")).endsWith("server3 is no member any more");
+        assertThat(three.done("leave")).contains("nothing changed");
+        Await.until(
+                "its last file arrives", SOON, () -> Files.exists(two.folder().resolve("last words")));
         awaitMembers(two, 3, 0);
         three.awaitEnd();
         assertThat(three.run(up(three, secret)).output()).contains("was removed from the cluster");
