@@ -4,6 +4,7 @@ import dev.lockstep.cluster.Members;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
+import dev.lockstep.node.OwnerConversion;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.verify.Barrier;
 import dev.lockstep.verify.DeepState;
@@ -88,6 +89,24 @@ final class OrderResources {
         }
         overview.hooksFail(names);
         call.json(Map.of());
+    }
+
+    void owners(ApiCall call) throws IOException {
+        call.json(Map.of("owners", node.requests().owners().isByNumber() ? "numbers" : "names"));
+    }
+
+    void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
+        call.report(() -> {
+            // Asks the members for their builds: one may have been upgraded a moment ago.
+            var _ = overview.viewWithoutReasons();
+            boolean isNew = node.requests().owners().agree();
+            if (!flag(call, "convert")) {
+                return Map.of("changed", isNew);
+            }
+            OwnerConversion.Counts counts = node.requests().conversion().run();
+            return Map.of(
+                    "changed", isNew || counts.converted() > 0, "converted", counts.converted(), "left", counts.left());
+        });
     }
 
     // --- members ---

@@ -21,4 +21,7 @@ public sealed interface Command {
 
     /// A new node has presented the secret of an invitation.
     record Admit(Digest secret, NodeId node, StoreId store) implements Command {}
+
+    /// From now on, and for good, the cluster replicates owners by number: see docs/owner.md.
+    record UseOwnerNumbers() implements Command {}
 }

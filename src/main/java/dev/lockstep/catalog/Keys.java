@@ -25,6 +25,9 @@ final class Keys {
     static final byte JOURNAL = 'n';
     static final byte OPERATIONS = 'o';
     static final byte LOST_STORE = 'p';
+    /// Present if the cluster replicates owners by number.
+    static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
+
     static final byte ANSWER = 'w';
     static final byte CONFLICT_COPY = 'x';
     /// Deleted entries by their last path.

@@ -186,7 +186,7 @@ record NameRules(Tree tree, NodeId node, Revision now) {
     /// The attributes that are replicated for this type of content.
     static Attributes fitting(Content content, Attributes attributes) {
         return switch (content) {
-            case Content.File _ -> attributes;
+            case Content.File _ -> attributes.withDirectoryBits(0);
             case Content.Directory() -> new Attributes(attributes.mode(), 0, attributes.owner(), attributes.group());
             case Content.Symlink _ ->
                 new Attributes(SYMLINK_MODE, attributes.mtimeNanos(), attributes.owner(), attributes.group());

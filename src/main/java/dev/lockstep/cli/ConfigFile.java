@@ -40,6 +40,7 @@ record ConfigFile(Path path, Map<String, String> values) {
     static final String LOG_FORMAT = "log-format";
     static final String CHECK_EVERY = "check-every";
     static final String UNDONE_AGE = "undone-age";
+    static final String OWNERS = "owners";
     static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
     private static final List<String> KEYS = List.of(
             ID,
@@ -56,6 +57,7 @@ record ConfigFile(Path path, Map<String, String> values) {
             "history-count",
             CHECK_EVERY,
             UNDONE_AGE,
+            OWNERS,
             LOG_FORMAT,
             "https",
             "https-certificate",

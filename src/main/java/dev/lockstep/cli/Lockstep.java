@@ -59,6 +59,7 @@ public final class Lockstep {
             MembersCommand.class,
             LeaveCommand.class,
             TransferLeaderCommand.class,
+            OwnersCommand.class,
             RecoverCommand.class,
             ConfigCommand.class,
             CompletionCommand.class,

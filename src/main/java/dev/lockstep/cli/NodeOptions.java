@@ -83,6 +83,12 @@ final class NodeOptions {
                     + " (default: " + UNDONE_AGE + ", until you delete them).")
     private @Nullable String undoneAge;
 
+    @Option(
+            names = "--owners",
+            description = "numbers: ask the cluster to replicate owners by number, root included, for good (default:"
+                    + " names, which asks for nothing).")
+    private @Nullable String owners;
+
     @Mixin
     private HistoryOptions history = new HistoryOptions();
 
@@ -181,6 +187,7 @@ final class NodeOptions {
         given.put(ConfigFile.LOG_FORMAT, logFormat);
         given.put(ConfigFile.CHECK_EVERY, checkEvery);
         given.put(ConfigFile.UNDONE_AGE, undoneAge);
+        given.put(ConfigFile.OWNERS, owners);
         given.putAll(history.given());
         given.putAll(https.given());
         given.putAll(rates.given());
@@ -190,7 +197,8 @@ final class NodeOptions {
 
     private NodeConfig withTimes(NodeConfig node) throws InvalidConfiguration {
         return node.checking(duration(ConfigFile.CHECK_EVERY, CHECK_EVERY))
-                .keepingUndone(duration(ConfigFile.UNDONE_AGE, UNDONE_AGE));
+                .keepingUndone(duration(ConfigFile.UNDONE_AGE, UNDONE_AGE))
+                .askingForOwnerNumbers(settings.get(ConfigFile.OWNERS, OwnersCommand.NAMES, OwnersCommand::isNumbers));
     }
 
     private Duration duration(String key, String usual) throws InvalidConfiguration {
@@ -350,7 +358,7 @@ final class NodeOptions {
                         values.put(ConfigFile.SECRET_FILE, secret.file().toString()));
         values.put(ConfigFile.HTTP, used.http().toString());
         values.putAll(settings.texts(HistoryOptions.KEYS));
-        values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE)));
+        values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE, ConfigFile.OWNERS)));
         values.putAll(settings.texts(RateOptions.KEYS));
         values.putAll(HttpsOptions.toKeep(settings));
         String format = settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse);

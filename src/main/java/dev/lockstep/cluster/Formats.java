@@ -61,9 +61,17 @@ public final class Formats {
                 .toList();
     }
 
+    /// The members that have reported an older format than this one.
+    List<Member> olderThan(int format) {
+        return members.get().all().stream()
+                .filter(member -> reported.getOrDefault(member.store(), format) < format)
+                .toList();
+    }
+
     /// The format that a new member must be able to read: the log has such commands, or any member may propose one.
+    /// Nobody proposes [CommandCodec#OWNER_NUMBERS] unasked.
     int required() {
-        return Math.max(inLog(), readByAll(CommandCodec.FORMAT));
+        return Math.max(inLog(), Math.min(CommandCodec.MANY_CHANGES, readByAll(CommandCodec.FORMAT)));
     }
 
     private int inLog() {

@@ -295,10 +295,17 @@ public final class Members implements FoundingAnswers.MemberView {
                         + all().stream().map(member -> member.node().value()).toList()));
     }
 
+    /// Returns once this node's catalog has every commit from before the call.
+    void catchUp() throws IOException, InterruptedException {
+        awaitApplied(patiently(() -> PeerCalls.await(consensus.readIndex(), CHANGE_TIMEOUT)));
+    }
+
     /// Returns once this node's catalog has applied the command. Retries during an election.
     void decide(Command command) throws IOException, InterruptedException {
-        long logIndex =
-                patiently(() -> PeerCalls.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT));
+        awaitApplied(patiently(() -> PeerCalls.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
+    }
+
+    private void awaitApplied(long logIndex) throws InterruptedException {
         while (catalog.appliedIndex() < logIndex) {
             Thread.sleep(APPLY_RETRY);
         }

@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An id without a name is replicated as `+1001`, which chown(1) takes as well. No account can have that name: a
 /// plus sign begins a special line in `/etc/passwd`. Numbers alone are names in some directory services.
+///
+/// In a cluster that replicates owners by number, every id is replicated so, root as `+0`, and a number is set
+/// whatever its name is here.
 final class Accounts {
     /// The id of an unknown name. chown(2) leaves the owner unchanged for it.
     static final int UNKNOWN = -1;
@@ -31,6 +35,7 @@ final class Accounts {
     private static final int BUFFER_TOO_SMALL = 34;
 
     private static final char NUMBER = '+';
+    static final String ROOT_NUMBER = "+0";
     private static final int DIGITS_MAX = 10;
 
     private static final Account NOBODY = new Account("", UNKNOWN, UNKNOWN, true);
@@ -39,6 +44,7 @@ final class Accounts {
     private final MethodHandle byId;
     private final MethodHandle byName;
     private final LongSupplier clock;
+    private final BooleanSupplier isByNumber;
     private final Map<Object, Answer> answers = new ConcurrentHashMap<>();
 
     /// @param group      primary group of a user
@@ -51,20 +57,21 @@ final class Accounts {
 
     private record Answer(Account account, long sinceNanos) {}
 
-    private Accounts(String byId, String byName, LongSupplier clock) {
+    private Accounts(String byId, String byName, LongSupplier clock, BooleanSupplier isByNumber) {
         this.byId = function(byId);
         this.byName = function(byName);
         this.clock = clock;
+        this.isByNumber = isByNumber;
     }
 
     /// @param clock monotonic, nanoseconds
-    static Accounts users(LongSupplier clock) {
-        return new Accounts("getpwuid_r", "getpwnam_r", clock);
+    static Accounts users(LongSupplier clock, BooleanSupplier isByNumber) {
+        return new Accounts("getpwuid_r", "getpwnam_r", clock, isByNumber);
     }
 
     /// @param clock monotonic, nanoseconds
-    static Accounts groups(LongSupplier clock) {
-        return new Accounts("getgrgid_r", "getgrnam_r", clock);
+    static Accounts groups(LongSupplier clock, BooleanSupplier isByNumber) {
+        return new Accounts("getgrgid_r", "getgrnam_r", clock, isByNumber);
     }
 
     private static MethodHandle function(String name) {
@@ -80,8 +87,11 @@ final class Accounts {
 
     /// The name to replicate: an id without a name gets its number.
     ///
-    /// @return empty for root, and if the lookup fails
+    /// @return by name: empty for root, and if the lookup fails
     String agreedName(int id) {
+        if (id != UNKNOWN && isByNumber.getAsBoolean()) {
+            return NUMBER + Integer.toUnsignedString(id);
+        }
         if (id == 0 || id == UNKNOWN) {
             return "";
         }
@@ -89,16 +99,23 @@ final class Accounts {
         return account.isNameless() ? NUMBER + Integer.toUnsignedString(id) : account.name();
     }
 
-    /// The id of a replicated name. A number that has a name on this node belongs to somebody else, who must not
-    /// get the rights.
+    /// The id of a replicated name. By name, a number that has a name on this node belongs to somebody else, who
+    /// must not get the rights.
     ///
-    /// @return [#UNKNOWN] for root and for unknown or empty names
+    /// @return [#UNKNOWN] for the name of root and for unknown or empty names
     int id(String name) {
+        if (name.equals(ROOT_NUMBER) && isByNumber.getAsBoolean()) {
+            return 0;
+        }
         int number = number(name);
         if (number != UNKNOWN) {
-            return account(number).isNameless() ? number : UNKNOWN;
+            return isByNumber.getAsBoolean() || account(number).isNameless() ? number : UNKNOWN;
         }
         return name.isEmpty() ? UNKNOWN : account(name).id();
+    }
+
+    static boolean isNumber(String name) {
+        return name.equals(ROOT_NUMBER) || number(name) != UNKNOWN;
     }
 
     /// The id in a replicated name like `+1001`; [#UNKNOWN] for all others.

@@ -17,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,10 +60,15 @@ public final class LocalUsers {
 
     /// @param clock monotonic, nanoseconds
     public LocalUsers(LongSupplier clock) {
+        this(clock, () -> false);
+    }
+
+    /// @param isByNumber whether the cluster replicates owners by number
+    public LocalUsers(LongSupplier clock, BooleanSupplier isByNumber) {
         this.clock = clock;
-        this.users = Accounts.users(clock);
-        this.groups = Accounts.groups(clock);
-        this.owners = new Owners(clock);
+        this.users = Accounts.users(clock, isByNumber);
+        this.groups = Accounts.groups(clock, isByNumber);
+        this.owners = new Owners(clock, isByNumber);
     }
 
     /// A name to show to the user.
@@ -73,6 +79,9 @@ public final class LocalUsers {
 
     /// A replicated name to show to the user.
     public static String shown(String owner) {
+        if (owner.equals(Accounts.ROOT_NUMBER)) {
+            return Owners.ROOT;
+        }
         int number = Accounts.number(owner);
         return number == Accounts.UNKNOWN ? owner : "user " + Integer.toUnsignedString(number);
     }
@@ -112,8 +121,12 @@ public final class LocalUsers {
         AccessList access = defaults.isEmpty() ? AccessList.of(asked & ~UMASK) : defaults.inherited(asked);
         AccessLists lists = new AccessLists(access, kind == Kind.DIRECTORY ? defaults : AccessList.NONE);
         int group = (directory.mode() & SET_GROUP) == 0 ? users.groupOf(user) : directory.group();
-        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode(), 1, user, group);
+        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
         Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
+        if (owners.isByNumber()) {
+            // Requests with a credential count as root's. Their files belong to the owner of the directory.
+            return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
+        }
         // Without a name the file would get the group of a symlink that it replaces.
         boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
         return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;

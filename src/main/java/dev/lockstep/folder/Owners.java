@@ -3,9 +3,12 @@ package dev.lockstep.folder;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An empty name leaves the choice to each node: a file that root created, or that somebody without a name owned
 /// under an older build. It gets another one only when somebody changes the owner on disk.
+///
+/// A cluster may agree to replicate owners by number, root included, and with them the setgid and sticky bits of
+/// directories. That changes no entry: an owner, a group or a bit stays as agreed until it changes on a disk.
 public final class Owners {
     /// Maximum number of names in the status.
     private static final int UNSET_MAX = 10;
@@ -26,6 +32,7 @@ public final class Owners {
     /// is root's there.
     static final String ROOT = "root";
 
+    private final BooleanSupplier isByNumber;
     private final Accounts users;
     private final Accounts groups;
     private volatile Set<String> unset = new ConcurrentSkipListSet<>();
@@ -33,9 +40,15 @@ public final class Owners {
     private volatile boolean wereCompared;
 
     /// @param clock monotonic, nanoseconds
-    public Owners(LongSupplier clock) {
-        this.users = Accounts.users(clock);
-        this.groups = Accounts.groups(clock);
+    /// @param isByNumber whether the cluster has agreed on numbers by now
+    public Owners(LongSupplier clock, BooleanSupplier isByNumber) {
+        this.isByNumber = isByNumber;
+        this.users = Accounts.users(clock, isByNumber);
+        this.groups = Accounts.groups(clock, isByNumber);
+    }
+
+    public boolean isByNumber() {
+        return isByNumber.getAsBoolean();
     }
 
     /// The replicated attributes of an entry on disk. If the attributes on disk are unchanged since this node set
@@ -44,23 +57,30 @@ public final class Owners {
     /// @param agreed the attributes that folder and catalog last had in common; null for a new entry
     /// @param left   the stamp after this node last set or recorded the attributes
     public Attributes attributesOf(Stamp now, @Nullable Attributes agreed, @Nullable Stamp left) {
-        Attributes seen = now.attributes();
+        int bits = isByNumber() ? now.directoryBits() : 0;
         if (agreed == null || left == null) {
-            return allowing(
-                    seen.ownedBy(users.agreedName(now.owner()), groups.agreedName(now.group())),
-                    lists(now),
-                    AccessLists.NONE,
-                    AccessLists.NONE);
+            Attributes owned = now.attributes().ownedBy(users.agreedName(now.owner()), groups.agreedName(now.group()));
+            return allowing(owned, lists(now), AccessLists.NONE, AccessLists.NONE)
+                    .withDirectoryBits(bits);
         }
+        // Another directory of the same name has its own bits, and a file has none.
+        int changed =
+                !now.isSameInode(left) ? Attributes.DIRECTORY_BITS : isByNumber() ? bits ^ left.directoryBits() : 0;
+        return edited(now, agreed, left).withDirectoryBits((agreed.directoryBits() & ~changed) | (bits & changed));
+    }
+
+    private Attributes edited(Stamp now, Attributes agreed, Stamp left) {
+        Attributes seen = now.attributes();
         Attributes before = left.attributes();
         boolean isSameFile = now.isSameInode(left);
-        boolean isGroupLeft = now.group() == left.group();
         String agreedGroup = AccessLists.groupIn(agreed.group());
+        boolean isGroupLeft = isLeft(now.group(), left.group(), agreedGroup, isSameFile);
+        boolean isOwnerLeft = isLeft(now.owner(), left.owner(), agreed.owner(), isSameFile);
         String group = isGroupLeft ? agreedGroup : given(groups, now.group(), agreedGroup, isSameFile);
         Attributes owned = new Attributes(
                 seen.mode(),
                 seen.mtimeNanos() == before.mtimeNanos() ? agreed.mtimeNanos() : seen.mtimeNanos(),
-                now.owner() == left.owner() ? agreed.owner() : given(users, now.owner(), agreed.owner(), isSameFile),
+                isOwnerLeft ? agreed.owner() : given(users, now.owner(), agreed.owner(), isSameFile),
                 group);
         AccessLists lists = AccessLists.in(agreed.group());
         if (seen.mode() == before.mode() && (now.lists() == null || lists(now).equals(lists(left)))) {
@@ -73,10 +93,19 @@ public final class Owners {
         return allowing(owned, now.lists() == null ? lists(left) : lists(now), lists, lists(left));
     }
 
+    /// Whether an id on disk still means the agreed name. By number, a new file of root is root's also where it
+    /// replaces one whose owner each node chose.
+    private boolean isLeft(int id, int left, String agreed, boolean isSameFile) {
+        return id == left && (isSameFile || id != 0 || !agreed.isEmpty() || !isByNumber());
+    }
+
     /// The name of an owner that a program has set.
     ///
     /// @param isSameFile false if the file was replaced: a new file of root leaves the choice to the other nodes
-    private static String given(Accounts accounts, int id, String agreed, boolean isSameFile) {
+    private String given(Accounts accounts, int id, String agreed, boolean isSameFile) {
+        if (isByNumber()) {
+            return accounts.agreedName(id);
+        }
         if (isSet(agreed, id)) {
             return agreed;
         }
@@ -86,6 +115,33 @@ public final class Owners {
     /// Whether an agreed root or number is on disk. The number may have a name here.
     private static boolean isSet(String agreed, int id) {
         return id == 0 ? agreed.equals(ROOT) : id != Accounts.UNKNOWN && Accounts.number(agreed) == id;
+    }
+
+    /// The agreed attributes with the ids and the setgid and sticky bits of this node. No bit is taken away.
+    ///
+    /// @param left the stamp that was recorded with them
+    /// @return empty if this node has not set all that was agreed: its ids would change who has rights
+    public Optional<Attributes> inNumbers(Attributes agreed, Stamp left) {
+        String group = AccessLists.groupIn(agreed.group());
+        AccessLists lists = AccessLists.in(agreed.group());
+        if (!isAsAgreed(agreed.owner(), users, left.owner())
+                || !isAsAgreed(group, groups, left.group())
+                || closedReader(agreed, left).isPresent()
+                || lists.named().stream().anyMatch(who -> id(who).isEmpty())) {
+            return Optional.empty();
+        }
+        AccessLists numbered = lists.translated(who -> name(id(who), AccessLists.NONE));
+        String listed = numbered.behind(groups.agreedName(left.group()));
+        return Optional.of(agreed.ownedBy(users.agreedName(left.owner()), listed)
+                        .withDirectoryBits(agreed.directoryBits() | left.directoryBits()))
+                .filter(_ -> AccessLists.in(listed).equals(numbered));
+    }
+
+    /// Whether owner, group and all users and groups in the lists are numbers.
+    public static boolean hasNumbersOnly(Attributes agreed) {
+        return Accounts.isNumber(agreed.owner())
+                && Accounts.isNumber(AccessLists.groupIn(agreed.group()))
+                && AccessLists.in(agreed.group()).named().stream().allMatch(who -> Accounts.isNumber(who.substring(2)));
     }
 
     /// These attributes as an old build without access control lists would have set them.
@@ -104,21 +160,30 @@ public final class Owners {
         if (now.isEmpty() && agreed.isEmpty()) {
             return seen;
         }
-        AccessLists before = left.translated(this::name);
-        AccessLists lists = now.translated(this::name).completed(agreed, before).besideMode();
+        AccessLists before = left.translated(who -> name(who, agreed));
+        AccessLists lists = now.translated(who -> name(who, agreed))
+                .completed(agreed, before)
+                .besideMode();
         int mode = now.access().isEmpty()
                 ? seen.mode()
                 : now.completed(agreed, before).access().modeAlone();
-        boolean isNamed = now.named().stream().noneMatch(who -> name(who).isEmpty());
+        boolean isNamed =
+                now.named().stream().noneMatch(who -> name(who, agreed).isEmpty());
         return new Attributes(
                 mode, seen.mtimeNanos(), seen.owner(), isNamed ? lists.behind(seen.group()) : seen.group());
     }
 
     /// @param who a user or group by id, such as `u:5`
     /// @return such as `u:games`; empty if it cannot be replicated
-    private String name(String who) {
+    private String name(String who, AccessLists agreed) {
+        // A name from before the numbers stays. Else it would count as missing here, and could not be removed.
+        for (String known : isByNumber() ? agreed.named() : List.<String>of()) {
+            if (id(known).equals(who)) {
+                return known;
+            }
+        }
         int id = Integer.parseInt(who.substring(2));
-        String name = id == 0 ? ROOT : accounts(who).agreedName(id);
+        String name = id == 0 && !isByNumber() ? ROOT : accounts(who).agreedName(id);
         return name.isEmpty() ? "" : who.substring(0, 2) + name;
     }
 
@@ -165,6 +230,13 @@ public final class Owners {
                         isGroup && directory.group() == 0 ? 0 : now.group());
     }
 
+    /// The attributes to set on an existing entry: it keeps the setgid and sticky bits that only this node has.
+    ///
+    /// @param before its replicated attributes so far
+    public static Attributes keepingOwnBits(Attributes wanted, Attributes before, Stamp now) {
+        return wanted.withDirectoryBits(wanted.directoryBits() | (now.directoryBits() & ~before.directoryBits()));
+    }
+
     /// Sets the owner and permissions of an entry. If a user or group does not exist on this node, or cannot be
     /// set, uses that of `like`.
     ///
@@ -176,8 +248,15 @@ public final class Owners {
         if (now.kind() == Kind.SYMLINK) {
             return owned;
         }
+        Stamp allowed = allow(wanted.withDirectoryBits(0), owned, rights);
+        return now.kind() == Kind.DIRECTORY && isByNumber()
+                ? allowed.withDirectoryBits(rights.setDirectoryBits(wanted.directoryBits()))
+                : allowed;
+    }
+
+    private Stamp allow(Attributes wanted, Stamp owned, Rights rights) throws FolderException {
         AccessLists agreed = AccessLists.in(wanted.group());
-        boolean hasLists = now.lists() != null && !now.lists().isEmpty();
+        boolean hasLists = owned.lists() != null && !owned.lists().isEmpty();
         if (hasLists || !agreed.isEmpty()) {
             AccessList access = agreed.access().isEmpty()
                     ? AccessList.of(wanted.mode())
@@ -200,6 +279,15 @@ public final class Owners {
                 && "".equals(now.lists())
                 && AccessLists.in(wanted.group()).isEmpty()
                 && owned(wanted, now, like).equals(now);
+    }
+
+    /// Whether a file has these numbers and permissions already, as after a conversion. [#give] would only clear its
+    /// setuid and setgid bits.
+    public boolean hasNumbersOf(Attributes wanted, Stamp now) {
+        return isByNumber()
+                && now.kind() == Kind.FILE
+                && hasNumbersOnly(wanted)
+                && isGiven(wanted, now.allowing(now.attributes().mode(), now.lists()), now);
     }
 
     private Stamp owned(Attributes wanted, Stamp now, Stamp like) {
@@ -242,7 +330,11 @@ public final class Owners {
         }
         compare("user ", agreed.owner(), users, left.owner());
         compare("group ", AccessLists.groupIn(agreed.group()), groups, left.group());
-        compareClosed(agreed, left, file);
+        closedReader(agreed, left).ifPresent(who -> addOnce(who + " can read root's closed ", file + " here"));
+        if (isByNumber() && agreed.directoryBits() != left.directoryBits()) {
+            boolean isMissing = (agreed.directoryBits() & ~left.directoryBits()) != 0;
+            addOnce("a setgid or sticky bit is " + (isMissing ? "not set" : "set only") + " here on ", file.toString());
+        }
         AccessLists lists = AccessLists.in(agreed.group());
         if (lists.isEmpty() && (left.lists() == null || left.lists().isEmpty())) {
             return;
@@ -261,18 +353,18 @@ public final class Owners {
     }
 
     /// An entry that root has closed on another node gets the owner and group of its directory here, who can read
-    /// it. One entry is named for each of them.
-    private void compareClosed(Attributes agreed, Stamp left, Name file) {
+    /// it.
+    private Optional<String> closedReader(Attributes agreed, Stamp left) {
         if ((agreed.mode() & OTHERS_READ) != 0) {
-            return;
+            return Optional.empty();
         }
         if (agreed.owner().isEmpty() && left.owner() != 0) {
-            addReader("user " + shown(users, left.owner()), file);
-        } else if ((agreed.mode() & GROUP_READS) != 0
-                && AccessLists.groupIn(agreed.group()).isEmpty()
-                && left.group() != 0) {
-            addReader("group " + shown(groups, left.group()), file);
+            return Optional.of("user " + shown(users, left.owner()));
         }
+        boolean isGroup = (agreed.mode() & GROUP_READS) != 0
+                && AccessLists.groupIn(agreed.group()).isEmpty()
+                && left.group() != 0;
+        return isGroup ? Optional.of("group " + shown(groups, left.group())) : Optional.empty();
     }
 
     private static String shown(Accounts accounts, int id) {
@@ -280,26 +372,33 @@ public final class Owners {
         return name.isEmpty() ? Integer.toUnsignedString(id) : name;
     }
 
-    private void addReader(String who, Name file) {
-        String start = who + " can read root's closed ";
+    /// Names one entry for each kind of difference.
+    private void addOnce(String start, String end) {
         if (unset.stream().noneMatch(line -> line.startsWith(start))) {
-            unset.add(start + file + " here");
+            unset.add(start + end);
         }
     }
 
     private void compare(String kind, String name, Accounts accounts, int left) {
-        if (!name.isEmpty() && !isSet(name, left) && accounts.id(name) != left) {
+        if (!isAsAgreed(name, accounts, left)) {
             unset.add(kind + unset(name, accounts));
         }
     }
 
-    private static String unset(String name, Accounts accounts) {
+    private static boolean isAsAgreed(String name, Accounts accounts, int left) {
+        return name.isEmpty() || isSet(name, left) || accounts.id(name) == left;
+    }
+
+    private String unset(String name, Accounts accounts) {
+        if (name.equals(Accounts.ROOT_NUMBER)) {
+            return unset(ROOT, accounts);
+        }
         int number = Accounts.number(name);
         if (number == Accounts.UNKNOWN) {
             boolean isMissing = accounts.id(name) == Accounts.UNKNOWN && !name.equals(ROOT);
             return name + (isMissing ? " does not exist here" : " is not set here");
         }
-        String other = accounts.name(number);
+        String other = isByNumber() ? "" : accounts.name(number);
         return Integer.toUnsignedString(number) + (other.isEmpty() ? " is not set here" : " is " + other + " here");
     }
 

@@ -41,6 +41,17 @@ record PathRights(NativeFolderRoot root, RelativePath path, Stamp expected) impl
     }
 
     @Override
+    public int setDirectoryBits(int bits) throws FolderException {
+        root.atPlace("set mode of", path, expected, (scratch, place, stamp) -> {
+            if (stamp.kind() == Kind.DIRECTORY && stamp.directoryBits() != bits) {
+                setAllBits(scratch, place, stamp.withDirectoryBits(bits).mode(), path);
+            }
+            return true;
+        });
+        return root.atPlace("read mode of", path, expected, (_, _, stamp) -> stamp.directoryBits());
+    }
+
+    @Override
     public void setKept(KeptAttributes attributes) throws FolderException {
         root.atPlace("set extended attributes of", path, expected, (scratch, place, _) -> {
             attributes.write(
@@ -58,7 +69,10 @@ record PathRights(NativeFolderRoot root, RelativePath path, Stamp expected) impl
         if (stamp.kind() == Kind.SYMLINK) {
             throw FolderException.of(Errno.LOOP, "set mode of", path);
         }
-        int all = stamp.allowing(mode, null).mode();
+        setAllBits(scratch, place, stamp.allowing(mode, null).mode(), path);
+    }
+
+    private static void setAllBits(Scratch scratch, int place, int all, RelativePath path) throws FolderException {
         long done = NativeCalls.call(scratch, SystemCall.FCHMODAT2, place, scratch.putNothing(), all, Statx.EMPTY_PATH);
         if (done < 0 && Errno.of((int) -done) == Errno.UNSUPPORTED) {
             // Kernels before 6.6 and some seccomp filters do not support this call.

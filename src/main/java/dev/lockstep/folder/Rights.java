@@ -19,6 +19,14 @@ public interface Rights {
     /// @return false if the file system has no lists or the process lacks permission; nothing was changed
     boolean setLists(int mode, String lists) throws FolderException;
 
+    /// Sets the setgid and sticky bits of a directory. Do this last. Without `CAP_FSETID` the kernel clears the
+    /// setgid bit, at every change of the mode, unless the process is in the directory's group.
+    ///
+    /// @return those of the two bits that are set now; none for a file
+    default int setDirectoryBits(int bits) throws FolderException {
+        return 0;
+    }
+
     /// Adds extended attributes, as far as the process may set them. Do this first: owner and mode may forbid it.
     default void setKept(KeptAttributes attributes) throws FolderException {}
 }

@@ -39,7 +39,7 @@ public final class FolderAccess implements AutoCloseable {
     private final FolderRoot machine;
     private final RelativePath folder;
     private final Catalog catalog;
-    private final LocalUsers users = new LocalUsers(System::nanoTime);
+    private final LocalUsers users;
     private final int self;
 
     public enum Wish {
@@ -58,6 +58,7 @@ public final class FolderAccess implements AutoCloseable {
         this.machine = NativeFolderRoot.open(Path.of("/"));
         this.folder = RelativePath.of(folder.toRealPath().toString().substring(1));
         this.catalog = catalog;
+        this.users = new LocalUsers(System::nanoTime, catalog::hasOwnerNumbers);
         this.self = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 

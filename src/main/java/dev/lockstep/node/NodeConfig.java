@@ -40,7 +40,6 @@ import java.util.regex.Pattern;
 /// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
 /// @param undoneAge how long the copies of undone files are kept; zero for ever
 /// @param rates  the current limits for far peers; asked each second
-/// @param secret by which machines are admitted without a token
 public record NodeConfig(
         NodeId node,
         Path folder,
@@ -53,7 +52,7 @@ public record NodeConfig(
         Duration checkEvery,
         Duration undoneAge,
         Supplier<RateLimits> rates,
-        Optional<Secret> secret) {
+        ClusterPolicy policy) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
     /// Maximum number of founding members.
     public static final int PEERS_MAX = 31;
@@ -62,6 +61,14 @@ public record NodeConfig(
     private static final Peers NO_PEERS = new Peers(new TreeMap<>());
     private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::", "*");
     private static final Pattern LOOPBACK_V4 = Pattern.compile("127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
+
+    /// The settings by which a node acts on its cluster.
+    ///
+    /// @param secret by which machines are admitted without a token
+    /// @param asksForOwnerNumbers whether the node asks the cluster to replicate owners by number
+    public record ClusterPolicy(Optional<Secret> secret, boolean asksForOwnerNumbers) {
+        static final ClusterPolicy USUAL = new ClusterPolicy(Optional.empty(), false);
+    }
 
     /// A member of a cluster on one machine.
     public NodeConfig(NodeId node, Path folder, Path state, Peers peers, Address http, Retention retention) {
@@ -77,7 +84,7 @@ public record NodeConfig(
                 CHECK_EVERY,
                 Duration.ZERO,
                 () -> RateLimits.NONE,
-                Optional.empty());
+                ClusterPolicy.USUAL);
     }
 
     /// The same with the default limits for history.
@@ -99,37 +106,53 @@ public record NodeConfig(
                 CHECK_EVERY,
                 Duration.ZERO,
                 () -> RateLimits.NONE,
-                Optional.empty());
+                ClusterPolicy.USUAL);
     }
 
     public NodeConfig checking(Duration every) {
         return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates, secret);
+                node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates, policy);
     }
 
     public NodeConfig keepingUndone(Duration age) {
         return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates, secret);
+                node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates, policy);
     }
 
     public NodeConfig advertising(Address outside) {
         return new NodeConfig(
-                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates, secret);
+                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates, policy);
     }
 
     public NodeConfig listeningOn(Address inside) {
         return new NodeConfig(
-                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates, secret);
+                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates, policy);
     }
 
     public NodeConfig limitedBy(Supplier<RateLimits> limits) {
         return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits, secret);
+                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits, policy);
     }
 
-    public NodeConfig admittingBy(Optional<Secret> known) {
+    public Optional<Secret> secret() {
+        return policy.secret();
+    }
+
+    public boolean asksForOwnerNumbers() {
+        return policy.asksForOwnerNumbers();
+    }
+
+    public NodeConfig admittingBy(Optional<Secret> secret) {
+        return following(new ClusterPolicy(secret, asksForOwnerNumbers()));
+    }
+
+    public NodeConfig askingForOwnerNumbers(boolean asks) {
+        return following(new ClusterPolicy(secret(), asks));
+    }
+
+    private NodeConfig following(ClusterPolicy other) {
         return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, rates, known);
+                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, rates, other);
     }
 
     /// The address of the node's socket, see [OwnAddress#toBind].
@@ -287,8 +310,8 @@ public record NodeConfig(
             throw new InvalidConfiguration("the folder " + folder + " lies inside the state directory " + state
                     + ": choose a --state elsewhere, or leave it out");
         }
-        if (secret.isPresent() && real(secret.get().file()).startsWith(realFolder)) {
-            throw new InvalidConfiguration("the secret file " + secret.get().file()
+        if (secret().isPresent() && real(secret().get().file()).startsWith(realFolder)) {
+            throw new InvalidConfiguration("the secret file " + secret().get().file()
                     + " is in the folder, and would be replicated and kept in the history: move it elsewhere");
         }
         requireDirectory("folder", folder);

@@ -3,6 +3,7 @@ package dev.lockstep.node;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.cluster.Members;
+import dev.lockstep.cluster.OwnerAgreement;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.history.Archives;
@@ -27,7 +28,9 @@ public record Requests(
         Edits edits,
         Uploads uploads,
         Rewinder rewinder,
-        Forgetter forgetter) {
+        Forgetter forgetter,
+        OwnerAgreement owners,
+        OwnerConversion conversion) {
 
     static Requests of(
             Storage storage,
@@ -57,6 +60,8 @@ public record Requests(
                         replica,
                         edits,
                         () -> members.formats().mayPropose(CommandCodec.LAST_CHANGE)),
-                new Forgetter(catalog, readPoint, replica));
+                new Forgetter(catalog, readPoint, replica),
+                new OwnerAgreement(members, catalog),
+                new OwnerConversion(catalog, storage.index(), replica));
     }
 }

@@ -11,7 +11,11 @@ import java.util.regex.Pattern;
 /// [#NEWEST] with every change of format that older builds would misread.
 final class StateFormat {
     private static final String FILE = "format";
-    private static final int NEWEST = 1;
+    static final int USUAL = 1;
+    /// Catalog and index may have the setgid and sticky bits of directories, and root's number.
+    static final int OWNER_NUMBERS = 2;
+
+    private static final int NEWEST = OWNER_NUMBERS;
     private static final Pattern FORM = Pattern.compile("format (\\d{1,9})\nbuild (.*)\n");
 
     private StateFormat() {}
@@ -37,10 +41,11 @@ final class StateFormat {
         }
     }
 
-    /// Durable on return.
-    static void write(DurableFiles files, Path state) throws IOException, StartRefused {
-        if (!read(state).startsWith("format " + NEWEST + "\n")) {
-            CheckedFile.write(files, state, FILE, "format " + NEWEST + "\nbuild " + Build.TEXT + "\n");
+    /// Never lowers the version. Durable on return.
+    static void raise(DurableFiles files, Path state, int version) throws IOException, StartRefused {
+        Matcher found = FORM.matcher(read(state));
+        if (!found.matches() || Integer.parseInt(found.group(1)) < version) {
+            CheckedFile.write(files, state, FILE, "format " + version + "\nbuild " + Build.TEXT + "\n");
         }
     }
 }

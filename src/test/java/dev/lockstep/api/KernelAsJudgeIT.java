@@ -58,6 +58,7 @@ final class KernelAsJudgeIT {
             "/v1/cluster",
             "/v1/events",
             "/v1/members",
+            "/v1/owners",
             "/v1/me",
             "/metrics");
 

@@ -113,9 +113,24 @@ final class FormatsTest {
     }
 
     @Test
+    void ownerNumbersWaitForEveryMemberAndOnlyThenKeepOlderNewcomersOut() {
+        assertThat(OwnerAgreement.obstacle(formats))
+                .contains("the build of web2 is not known; start or remove it first");
+        formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
+        assertThat(OwnerAgreement.obstacle(formats))
+                .contains("the build of web2 is too old for numbers; upgrade it first");
+        formats.reported(WEB2.store(), CommandCodec.OWNER_NUMBERS);
+        assertThat(OwnerAgreement.obstacle(formats)).isEmpty();
+        assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
+
+        catalog.apply(1, CommandCodec.encode(new Command.UseOwnerNumbers()));
+        assertThat(formats.required()).isEqualTo(CommandCodec.OWNER_NUMBERS);
+    }
+
+    @Test
     void aNewcomerMustReadWhatAnyMemberMayPropose() {
         // The other member may know already that all read it.
-        assertThat(formats.required()).isEqualTo(CommandCodec.FORMAT);
+        assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
         formats.reported(WEB2.store(), 0);
         assertThat(formats.required()).isEqualTo(1);
         apply(create());

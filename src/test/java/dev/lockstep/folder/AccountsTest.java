@@ -9,7 +9,7 @@ final class AccountsTest {
     private static final int NAMELESS = 987_654;
     private static final int LARGE = (int) 4_000_000_000L;
 
-    private final Accounts users = Accounts.users(System::nanoTime);
+    private final Accounts users = Accounts.users(System::nanoTime, () -> false);
 
     @Test
     void userWithoutNameIsReplicatedByNumber() {

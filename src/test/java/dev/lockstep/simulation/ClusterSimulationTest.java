@@ -96,6 +96,21 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
+    @Test
+    void ownersByNumberAreTheSameEverywhere() throws IOException, InterruptedException {
+        assertThat(Soak.run(
+                        1,
+                        2 * FIXED,
+                        seed -> SimulatedOwners.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)))))
+                .isEmpty();
+    }
+
+    @Test
+    void ownersByNumberAreNoEditsOnOtherNodes() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
+                .isEmpty();
+    }
+
     /// Where no event is lost, all is right before any folder is compared again.
     @Test
     void eventsSuffice() throws IOException, InterruptedException {

@@ -43,6 +43,8 @@ final class DurablePlane {
         long mtimeNanos = inode.mtimeNanos;
         long ctimeNanos = inode.ctimeNanos;
         int mode = inode.mode;
+        int owner = inode.owner;
+        int group = inode.group;
         String lists = inode.lists;
         int links = inode.links;
         Dentry self = inode.self;
@@ -51,6 +53,8 @@ final class DurablePlane {
             inode.mtimeNanos = mtimeNanos;
             inode.ctimeNanos = ctimeNanos;
             inode.mode = mode;
+            inode.owner = owner;
+            inode.group = group;
             inode.lists = lists;
             inode.links = links;
             inode.self = self;

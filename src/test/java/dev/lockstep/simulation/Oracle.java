@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 
 /// Says what is wrong at the end of a run, when all troubles are over and the log is still.
 final class Oracle {
-    private static final Owners OWNERS = new Owners(() -> 0);
+    private static final Owners OWNERS = new Owners(() -> 0, () -> false);
 
     private final Simulation simulation;
     private final Set<Digest> committed = new HashSet<>();

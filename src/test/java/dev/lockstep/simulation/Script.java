@@ -116,6 +116,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         record ClockSteps(int machine, long byNanos) implements Happening {}
 
+        /// As `lockstep owners numbers`, repeated until the cluster has agreed.
+        record OwnersByNumber() implements Happening {}
+
         /// An order of an administrator. In a script with one, the nodes also run their [SimulatedUpkeep].
         sealed interface Order extends Happening {}
 

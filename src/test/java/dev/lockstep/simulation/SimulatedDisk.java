@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// stamps that only a coarse clock tells apart, inode numbers that are used again. Programs and the node's process
 /// call the same operations. What survives a power loss is its [DurablePlane]. For one thread.
 final class SimulatedDisk {
+    private static final int SET_GROUP = 02000;
+
     static final int DIRECTORY_BYTES = 4096;
     private static final int LINK_MODE = 0777;
     private static final byte[] NOTHING = {};
@@ -52,6 +55,8 @@ final class SimulatedDisk {
         long mtimeNanos;
         long ctimeNanos;
         int mode;
+        int owner;
+        int group;
         /// Access control lists, see [Stamp#lists]; those of a directory are default lists, which a new one in it
         /// gets.
         String lists = "";
@@ -89,7 +94,8 @@ final class SimulatedDisk {
                 case DIRECTORY -> DIRECTORY_BYTES;
             };
             String known = kind == Kind.SYMLINK ? "" : null;
-            return new Stamp(kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, 0, 0, known);
+            return new Stamp(
+                    kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group, known);
         }
 
         Stamp stampWithLists() {
@@ -270,6 +276,10 @@ final class SimulatedDisk {
         durable.begin();
         Inode directory = inode(Kind.DIRECTORY, mode);
         directory.lists = parent.lists;
+        if ((parent.mode & SET_GROUP) != 0) {
+            directory.mode |= SET_GROUP;
+            directory.group = parent.group;
+        }
         Dentry made = add(directory, parent, path.name());
         directory.links = 2;
         durable.note(parent);
@@ -511,10 +521,27 @@ final class SimulatedDisk {
         wasWritten(inode);
     }
 
+    /// A node's call keeps the setgid and sticky bits of a directory.
     void setMode(Dentry dentry, int mode) {
+        int kept = isUserActing ? 0 : dentry.inode.stamp().directoryBits();
+        setRights(dentry, inode -> inode.mode = mode | kept);
+    }
+
+    void setDirectoryBits(Dentry dentry, int bits) {
+        setRights(dentry, inode -> inode.mode = (inode.mode & 0777) | bits);
+    }
+
+    void setOwner(Dentry dentry, int owner, int group) {
+        setRights(dentry, inode -> {
+            inode.owner = owner;
+            inode.group = group;
+        });
+    }
+
+    private void setRights(Dentry dentry, Consumer<Inode> change) {
         durable.begin();
         durable.note(dentry.inode);
-        dentry.inode.mode = mode;
+        change.accept(dentry.inode);
         dentry.inode.ctimeNanos = nowNanos();
         wasChanged(dentry.inode);
         tell(dentry, Cause.ATTRIBUTES);

@@ -119,7 +119,9 @@ final class SimulatedFileHandle implements FileHandle {
 
     @Override
     public boolean chown(int owner, int group) {
-        throw new IllegalStateException("everything is root's already: " + path);
+        process.changes("fchown", path);
+        disk.setOwner(dentry, owner, group);
+        return true;
     }
 
     @Override

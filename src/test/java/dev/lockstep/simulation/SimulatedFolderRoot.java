@@ -202,8 +202,19 @@ final class SimulatedFolderRoot implements FolderRoot {
     public Rights rights(RelativePath path, Stamp expected) {
         return new Rights() {
             @Override
-            public boolean chown(int owner, int group) {
-                throw new IllegalStateException("everything is root's already: " + path);
+            public boolean chown(int owner, int group) throws FolderException {
+                process.changes("chown", path);
+                disk.setOwner(there(), owner, group);
+                return true;
+            }
+
+            @Override
+            public int setDirectoryBits(int bits) throws FolderException {
+                if (there().inode.stamp().directoryBits() != bits) {
+                    process.changes("chmod", path);
+                    disk.setDirectoryBits(there(), bits);
+                }
+                return bits;
             }
 
             @Override

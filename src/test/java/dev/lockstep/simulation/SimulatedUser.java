@@ -153,6 +153,8 @@ final class SimulatedUser {
             case UserStep.Link(RelativePath existing, RelativePath added) ->
                 disk.link(disk.existing(root, existing, "link").inode, root, added);
             case UserStep.ChangeMode(RelativePath path, int mode) -> changeMode(path, mode);
+            case UserStep.ChangeOwner(RelativePath path, int owner, int group) ->
+                disk.setOwner(disk.existing(root, path, "chown"), owner, group);
             case UserStep.Touch(RelativePath path, long mtimeNanos) ->
                 disk.setMtime(disk.existing(root, path, "touch"), mtimeNanos == 0 ? disk.nowNanos() : mtimeNanos);
             case UserStep.SaveRules(String text) -> save(root, RULES, text.getBytes(StandardCharsets.US_ASCII));

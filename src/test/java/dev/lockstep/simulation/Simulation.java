@@ -51,6 +51,7 @@ final class Simulation {
     private final SimulatedLog log;
     private final List<SimulatedMachine> machines = new ArrayList<>();
     private final Ledger ledger = new Ledger(this);
+    private final SimulatedOwners owners = new SimulatedOwners(this);
     private final SimulatedFollower follower;
     private final Map<Long, Digest> digests = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
@@ -193,6 +194,7 @@ final class Simulation {
         if (violations.isEmpty()) {
             new Oracle(this).judge();
             follower.judge();
+            owners.judge(script);
             if (routine != null) {
                 routine.judge();
             }
@@ -291,6 +293,7 @@ final class Simulation {
             case Script.Happening.Hears(int machine, boolean tells) -> hears(machine(machine), tells);
             case Script.Happening.ClockSteps(int machine, long byNanos) ->
                 machine(machine).stepClock(byNanos);
+            case Script.Happening.OwnersByNumber() -> owners.agree();
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
         }

@@ -74,6 +74,8 @@ sealed interface UserStep {
 
     record ChangeMode(RelativePath path, int mode) implements UserStep {}
 
+    record ChangeOwner(RelativePath path, int owner, int group) implements UserStep {}
+
     /// @param mtimeNanos 0 for now
     record Touch(RelativePath path, long mtimeNanos) implements UserStep {}
 

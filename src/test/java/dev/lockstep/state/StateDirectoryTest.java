@@ -156,6 +156,17 @@ final class StateDirectoryTest {
         assertThat(config.folder()).doesNotExist();
     }
 
+    @Test
+    void onlyOwnerNumbersRaiseTheFormatAndItStays() throws Exception {
+        NodeConfig config = config("f", "s");
+        try (StateDirectory directory = open(config)) {
+            assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
+            directory.useOwnerNumbers();
+        }
+        open(config).close();
+        assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 2\n");
+    }
+
     private static List<String> whatIsIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             List<String> all = new ArrayList<>();

@@ -1,0 +1,91 @@
+package dev.lockstep.cli;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(
+        name = "owners",
+        description = "Show whether the cluster replicates owners by name or by number, or switch to numbers for good.")
+final class OwnersCommand implements Callable<Integer> {
+    static final String NAMES = "names";
+    private static final String NUMBERS = "numbers";
+    private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "KIND",
+            description = "numbers: root stays root, and directories keep their setgid and sticky bits.")
+    private String kind = "";
+
+    @Option(
+            names = "--convert",
+            description =
+                    "With numbers: give older files everywhere the owners and bits that they have on this server.")
+    private boolean isConverting;
+
+    /// @throws IllegalArgumentException if the text is neither of the two kinds
+    static boolean isNumbers(String kind) {
+        if (!kind.equals(NAMES) && !kind.equals(NUMBERS)) {
+            throw new IllegalArgumentException("owners are " + NAMES + " or " + NUMBERS + ", not " + kind);
+        }
+        return kind.equals(NUMBERS);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return ApiOptions.guarded(() -> {
+            boolean isNumbers = !kind.isEmpty() && isNumbers(kind);
+            if (isConverting && !isNumbers) {
+                throw new IllegalArgumentException("--convert needs numbers: lockstep owners numbers --convert");
+            }
+            return isNumbers ? agree(api.connect()) : show(api.connect());
+        });
+    }
+
+    private int show(ApiClient client) throws IOException {
+        ApiClient.Answer response = client.get("/v1/owners");
+        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+            return ApiOptions.refused(response.statusCode(), response.body());
+        }
+        String now = ApiClient.parse(response).path("owners").asString();
+        if (!kind.isEmpty() && !kind.equals(now)) {
+            throw new IOException("this cluster replicates owners by number, and cannot return to names");
+        }
+        System.out.println(kind.isEmpty() ? now : "unchanged: owners are replicated by name");
+        return ExitCode.OK;
+    }
+
+    private int agree(ApiClient client) throws IOException {
+        ApiClient.Answer response = client.post(
+                "/v1/owners/numbers",
+                "{\"convert\":" + isConverting + "}",
+                isConverting ? CONVERT_TIMEOUT : AGREE_TIMEOUT);
+        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+            var _ = ApiOptions.refused(response.statusCode(), response.body());
+            return ExitCode.FAILED;
+        }
+        JsonNode answer = ApiClient.parse(response);
+        System.out.println((answer.path("changed").asBoolean() ? "changed" : "unchanged")
+                + ": owners are replicated by number"
+                + (isConverting
+                        ? "; entries converted: " + answer.path("converted").asLong()
+                        : ""));
+        long left = answer.path("left").asLong(0);
+        if (left > 0) {
+            System.err.println("lockstep: warning: entries not converted: " + left + ". They are being changed, or"
+                    + " lack their owner here (see lockstep status): repeat the command, here or on another server");
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,41 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.folder.Owners;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.Inode;
+import dev.lockstep.reconcile.Item;
+import dev.lockstep.scan.Observation;
+
+/// Gives numbers to the new files that were scanned before this node knew that the cluster replicates owners by
+/// number. A node that starts or joins scans while it still reads the log. Owned by the control loop.
+final class OwnerSwitch implements TurnTaker {
+    private final Owners owners;
+    private final FolderIndex index;
+    private final Observation observation;
+    private boolean isDone;
+
+    OwnerSwitch(Owners owners, FolderIndex index, Observation observation) {
+        this.owners = owners;
+        this.index = index;
+        this.observation = observation;
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        if (isDone || !owners.isByNumber()) {
+            return;
+        }
+        isDone = true;
+        for (Inode inode : observation.differing()) {
+            Item item = observation.item(inode);
+            if (item != null && index.record(inode) == null && index.at(item.spot()) == null) {
+                observation.see(item.with(owners.attributesOf(item.stamp(), null, null)));
+            }
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return NEVER;
+    }
+}

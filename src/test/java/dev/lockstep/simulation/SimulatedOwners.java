@@ -1,0 +1,150 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.Command;
+import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.simulation.Script.Happening;
+import dev.lockstep.simulation.SimulatedDisk.Inode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+
+/// Owners by number: adds them to a script, lets the cluster agree, and judges the folders.
+final class SimulatedOwners {
+    /// Root, a user with a name, and one without.
+    private static final int[] IDS = {0, 0, 1, 987_654};
+
+    private static final int[] MODES = {02775, 01777, 03770, 0750, 06755};
+    private static final Duration RETRY = Duration.ofMillis(50);
+    /// For the agreement before any program begins.
+    private static final long HEAD_START_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final Simulation simulation;
+
+    SimulatedOwners(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /// The same script with programs that set owners and bits. With an even seed the cluster agrees before they
+    /// begin, else while they work.
+    static Script addedTo(Script script) {
+        Random random = new Random(script.setting().seed() * 31 + 15);
+        List<Script.Line> lines = new ArrayList<>();
+        for (Script.Line line : script.lines()) {
+            long atNanos = line.atNanos() + HEAD_START_NANOS;
+            lines.add(new Script.Line(atNanos, line.happening()));
+            if (line.happening() instanceof Happening.Acts acts) {
+                long laterNanos = atNanos + (random.nextBoolean() ? 0 : random.nextLong(2_000_000_000L));
+                pathOf(acts.step())
+                        .filter(path -> !path.isRoot() && random.nextBoolean())
+                        .map(path -> new Happening.Acts(acts.machine(), step(path, random), random.nextInt(20)))
+                        .ifPresent(added -> lines.add(new Script.Line(laterNanos, added)));
+            }
+        }
+        long atNanos = isAgreedFirst(script)
+                ? 0
+                : lines.get(random.nextInt(lines.size())).atNanos();
+        lines.add(new Script.Line(atNanos, new Happening.OwnersByNumber()));
+        return script.with(lines);
+    }
+
+    private static boolean isAgreedFirst(Script script) {
+        return script.setting().seed() % 2 == 0;
+    }
+
+    private static Optional<RelativePath> pathOf(UserStep step) {
+        return switch (step) {
+            case UserStep.Open open ->
+                Optional.of(
+                        open.path().depth() > 1 && open.slot() % 2 == 0
+                                ? open.path().parent()
+                                : open.path());
+            case UserStep.MakeDirectories(RelativePath path) -> Optional.of(path);
+            case UserStep.MakeSymlink(RelativePath path, String _) -> Optional.of(path);
+            case UserStep.Rename rename -> Optional.of(rename.to());
+            default -> Optional.empty();
+        };
+    }
+
+    private static UserStep step(RelativePath path, Random random) {
+        return random.nextBoolean()
+                ? new UserStep.ChangeOwner(path, IDS[random.nextInt(IDS.length)], IDS[random.nextInt(IDS.length)])
+                : new UserStep.ChangeMode(path, MODES[random.nextInt(MODES.length)]);
+    }
+
+    void agree() {
+        boolean isAgreed = simulation.log().commits().stream()
+                .anyMatch(commit ->
+                        CommandCodec.decode(commit.command()).orElseThrow() instanceof Command.UseOwnerNumbers);
+        if (isAgreed) {
+            return;
+        }
+        for (SimulatedMachine machine : simulation.machines()) {
+            SimulatedProcess process = machine.process();
+            if (process != null && machine.isRunning()) {
+                var _ = process.consensus().propose(CommandCodec.encode(new Command.UseOwnerNumbers()));
+            }
+        }
+        simulation.time().at(simulation.time().nowNanos() + RETRY.toNanos(), this::agree);
+    }
+
+    /// Call this after [Oracle] has found the same tree everywhere.
+    void judge(Script script) {
+        if (script.lines().stream().noneMatch(line -> line.happening() instanceof Happening.OwnersByNumber)) {
+            return;
+        }
+        for (SimulatedMachine machine : simulation.machines()) {
+            Catalog catalog = new Catalog(machine.catalogStore());
+            if (!catalog.hasOwnerNumbers()) {
+                simulation.violation("node " + machine.number() + " knows of no agreement on numbers");
+            }
+            Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, inode) -> {
+                Optional<Entry> entry = catalog.read(view -> view.find(path));
+                if (entry.isPresent() && !isAsAgreed(inode, entry.get(), isAgreedFirst(script))) {
+                    simulation.violation("node %d has at %s: %o %d:%d, wanted: %s"
+                            .formatted(
+                                    machine.number(),
+                                    path,
+                                    inode.mode,
+                                    inode.owner,
+                                    inode.group,
+                                    entry.get().attributes()));
+                }
+            });
+        }
+        if (script.isOfOneWriter()) {
+            requireNoOtherProposer();
+        }
+    }
+
+    /// @param isExact whether nothing is from before the agreement. The catalog itself makes directories without an
+    ///     owner
+    private static boolean isAsAgreed(Inode inode, Entry entry, boolean isExact) {
+        Attributes agreed = entry.attributes();
+        int bits = inode.stamp().directoryBits();
+        boolean mayBeOpen = !isExact || entry.content().isDirectory();
+        return (isExact ? bits : bits & agreed.directoryBits()) == agreed.directoryBits()
+                && isAsAgreed(inode.owner, agreed.owner(), isExact, mayBeOpen)
+                && isAsAgreed(inode.group, agreed.group().split(",", -1)[0], isExact, mayBeOpen);
+    }
+
+    private static boolean isAsAgreed(int id, String agreed, boolean isExact, boolean mayBeOpen) {
+        return agreed.isEmpty() ? mayBeOpen : agreed.equals("+" + id) || (!isExact && !agreed.startsWith("+"));
+    }
+
+    /// Neither the agreement nor an owner that a node has set is an edit.
+    private void requireNoOtherProposer() {
+        LongStream.rangeClosed(1, simulation.log().size())
+                .mapToObj(simulation::proposal)
+                .flatMap(Optional::stream)
+                .filter(proposal ->
+                        simulation.machineOf(proposal.operation().node()).number() != LoneWriter.MACHINE)
+                .forEach(proposal -> simulation.violation("a node without programs has proposed " + proposal));
+    }
+}
