@@ -62,6 +62,46 @@ final class OwnerNumbersIT {
         }
     }
 
+    @Test
+    void serversThatJoinBringTheirFilesByNumberWithAndWithoutTheSetting() throws Exception {
+        assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
+        try (Servers servers = Servers.with(3)) {
+            Server one = servers.server(1);
+            Server two = servers.server(2);
+            Server three = servers.server(3);
+            for (Server server : List.of(one, two, three)) {
+                Shell.in(server.folder(), "install -d -o 33 -m 3770 " + server);
+            }
+            one.start("init", "--folder", one.folder().toString(), "--owners", "numbers");
+            two.begin(two.joining(one.invite(), "--owners", "numbers"));
+            two.awaitLine("this node votes");
+            three.join(one.invite());
+            Servers.awaitSame(SOON, one, two, three);
+            for (Server server : List.of(one, two, three)) {
+                assertThat(Shell.in(server.folder(), "stat -c '%a %u:%g' server?"))
+                        .isEqualTo("3770 33:0\n".repeat(3));
+            }
+            assertThat(Files.readString(two.configuration())).contains("\nowners = \"numbers\"\n");
+        }
+    }
+
+    /// The kernel drops the bit without an error.
+    @Test
+    void setgidBitThatANodeMayNotSetStaysOnTheOthers() throws Exception {
+        try (LocalCluster cluster = LocalCluster.planned(2)) {
+            Node weak = cluster.node(2);
+            cluster.node(1).startUnder(WITH_SETTING);
+            weak.startUnder(List.of("setpriv", "--bounding-set=-fsetid"));
+            cluster.awaitReady();
+            Shell.in(cluster.node(1).folder(), "install -d -o 33 -g 33 -m 3775 web");
+            awaitStat(weak, "web", "web 1775 33:33\n");
+            assertThat(weak.face().syncWithScan(SOON).statusCode()).isEqualTo(200);
+            assertThat(weak.status().get("ownersUnset").asString())
+                    .isEqualTo("a setgid or sticky bit is not set here on web");
+            awaitStat(cluster.node(1), "web", "web 3775 33:33\n");
+        }
+    }
+
     /// The third node hears of it by a snapshot.
     @Test
     void runningClusterSwitchesByOneCommandAndConvertsOnRequest() throws Exception {
@@ -81,14 +121,16 @@ final class OwnerNumbersIT {
             assertThat(owners(first, "numbers").output()).isEqualTo("changed: owners are replicated by number\n");
             assertThat(owners(cluster.node(2), "numbers").output()).startsWith("unchanged: ");
             for (Node node : cluster.running()) {
-                assertThat(node.face().syncWithScan(SOON).statusCode()).isEqualTo(200);
+                assertThat(node.face().scan(SOON).statusCode()).isEqualTo(200);
             }
             assertThat(journalLines(first)).isEqualTo(before);
             assertThat(owners(first, "numbers", "--convert").output())
                     .isEqualTo("changed: owners are replicated by number; entries converted: 5\n");
             cutLog(cluster, first.commitIndex());
 
-            cluster.stopAll();
+            for (Node node : cluster.running()) {
+                node.term();
+            }
             cluster.startAll();
             awaitRights(cluster);
             assertThat(owners(away, "numbers", "--convert").output())
