@@ -32,6 +32,7 @@ public final class Members implements FoundingAnswers.MemberView {
     /// For the count that names the losses of a forced removal.
     private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
 
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration APPLY_RETRY = Duration.ofMillis(2);
     private static final Duration INVITATION_LASTS = Duration.ofHours(1);
@@ -297,7 +298,7 @@ public final class Members implements FoundingAnswers.MemberView {
 
     /// Returns once this node's catalog has every commit from before the call.
     void catchUp() throws IOException, InterruptedException {
-        awaitApplied(patiently(() -> PeerCalls.await(consensus.readIndex(), CHANGE_TIMEOUT)));
+        awaitApplied(patiently(() -> PeerCalls.await(consensus.readIndex(), READ_TIMEOUT)));
     }
 
     /// Returns once this node's catalog has applied the command. Retries during an election.
