@@ -8,6 +8,7 @@ import dev.lockstep.node.OwnerConversion;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.verify.Barrier;
 import dev.lockstep.verify.DeepState;
+import dev.lockstep.verify.GatherReport;
 import dev.lockstep.verify.SyncReport;
 import dev.lockstep.verify.VerifyReport;
 import jakarta.servlet.http.HttpServletResponse;
@@ -39,6 +40,12 @@ final class OrderResources {
         Barrier.Reach reach =
                 flag(call, "all") ? Barrier.Reach.ALL : flag(call, "up") ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
         SyncReport report = node.checks().barrier().sync(reach, flag(call, "scan"), call.timeout());
+        call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    void gather(ApiCall call) throws IOException, InterruptedException {
+        GatherReport report =
+                node.checks().barrier().gathering().gather(call.path(), flag(call, "scan"), call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 

@@ -46,6 +46,7 @@ final class Routes {
     private static final String IGNORED = "path ignored line rule replicated generated problems";
     private static final String TRACE = "stages{node stage ended tookMillis}";
     private static final String SYNCED = "done index absent unsettled{} unplaced{node}";
+    private static final String GATHERED = "done index absent older unsettled{}";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
             undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none}
@@ -124,6 +125,7 @@ final class Routes {
 
     private void orders(OrderResources orders, AccessResources access) {
         add("POST", "/v1/sync", WRITE, FOLDER, allowed(SYNCED), orders::sync);
+        add("POST", "/v1/gather/", WRITE, FOLDER, allowed(GATHERED), orders::gather);
         add("POST", "/v1/verify", ADMIN, FOLDER, REFUSED, orders::verify);
         add("POST", "/v1/forget/", ADMIN, WRITER, REFUSED, orders::forget);
         add("POST", "/v1/disks/", ADMIN, FOLDER, REFUSED, orders::acceptDisk);

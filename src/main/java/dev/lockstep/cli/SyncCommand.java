@@ -1,14 +1,25 @@
 package dev.lockstep.cli;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
 final class SyncCommand implements Callable<Integer> {
+    private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
+    /// In a shorter round the servers could not even answer.
+    private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
+    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    /// The API's limit for one request.
+    private static final Duration ROUND_MAX = Duration.ofHours(1);
+
     @Mixin
     private ApiOptions api = new ApiOptions();
 
@@ -21,6 +32,20 @@ final class SyncCommand implements Callable<Integer> {
                     "Also wait until every server that answers has written them. The others are listed, and follow when"
                             + " they are back; so are files that a server cannot write.")
     private boolean isUp;
+
+    @Option(
+            names = "--from-all",
+            description =
+                    "Instead, wait until this folder has what every server that answers has saved at PATH or below it."
+                            + " The others are listed.")
+    private boolean isFromAll;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PATH",
+            description =
+                    "With --from-all: a directory or a file, which need not exist yet (default: the whole folder).")
+    private @Nullable String path;
 
     @Option(
             names = "--scan",
@@ -39,33 +64,93 @@ final class SyncCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            String body = "{\"all\":" + isEverywhere + ",\"up\":" + isUp + ",\"scan\":" + isScan + ",\"timeoutMillis\":"
-                    + timeoutSeconds * 1000L + "}";
-            ApiClient.Answer response = client.post("/v1/sync", body, Duration.ofSeconds(2L * timeoutSeconds));
+        if (isFromAll ? isEverywhere || isUp : path != null) {
+            System.err.println(
+                    isFromAll
+                            ? "lockstep: --from-all waits for this folder, --all and --up for the others: give one of them"
+                            : "lockstep: a path is for --from-all: add that, or leave out " + path);
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.run(isFromAll ? this::gather : this::commit);
+    }
+
+    /// Asks in rounds of doubling length, and prints the awaited files after each.
+    private int gather(ApiClient client) throws IOException {
+        String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
+        long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        for (Duration round = FIRST_ROUND; ; round = shorter(round.multipliedBy(2), ROUND_MAX)) {
+            long begun = System.nanoTime();
+            long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
+            ApiClient.Answer response = client.post(
+                    uri, "{\"scan\":" + isScan + ",\"timeoutMillis\":" + millis + "}", round.plus(ANSWER_MAX));
+            if (response.statusCode() == 404) {
+                throw new IOException("the node runs an older build, which lacks --from-all: restart it with this one");
+            }
             JsonNode report = ApiClient.parse(response);
-            if (report.has("error")) {
+            if (!report.has("done")) {
                 return ApiOptions.refused(response.statusCode(), response.body());
             }
-            if (isJson) {
-                System.out.println(response.body());
-            } else if (response.statusCode() == 200) {
-                String where =
-                        isEverywhere ? ", in every folder" : isUp ? ", in the folder of every server that answers" : "";
-                System.out.println("committed up to log index " + report.path("index") + where);
+            // An early failure is one that waiting does not mend.
+            boolean isEarly = Duration.ofNanos(System.nanoTime() - begun).toMillis() < millis;
+            if (response.statusCode() == 200 || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
+                return gathered(response, report);
             }
-            for (JsonNode server : report.path("absent")) {
-                System.err.println("lockstep: " + server.asString() + " does not answer, and gets it when it is back");
-            }
-            for (JsonNode file : report.path("unplaced")) {
-                System.err.println("lockstep: " + file.path("node").asString() + " cannot write "
-                        + file.path("path").asString("a file") + ", and tries again: "
-                        + file.path("reason").asString());
-            }
-            for (JsonNode line : report.path("unsettled")) {
-                System.err.println("lockstep: not settled: " + line.asString());
-            }
-            return response.statusCode() == 200 ? ExitCode.OK : ExitCode.NOT_IN_TIME;
-        });
+            report.path("unsettled").forEach(line -> System.err.println("lockstep: waiting: " + line.asString()));
+        }
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private int gathered(ApiClient.Answer response, JsonNode report) {
+        if (isJson) {
+            System.out.println(response.body());
+        } else if (response.statusCode() == 200) {
+            System.out.println((path == null ? "the folder" : path) + " is here up to log index " + report.path("index")
+                    + ", from every server that answers");
+        }
+        for (JsonNode server : report.path("absent")) {
+            System.err.println(
+                    "lockstep: " + server.asString() + " does not answer: what it has not sent yet is missing here");
+        }
+        for (JsonNode server : report.path("older")) {
+            System.err.println("lockstep: " + server.asString()
+                    + " runs an older build, so the wait is for all changes in its folder");
+        }
+        return settled(response, report);
+    }
+
+    private int commit(ApiClient client) throws IOException {
+        String body = "{\"all\":" + isEverywhere + ",\"up\":" + isUp + ",\"scan\":" + isScan + ",\"timeoutMillis\":"
+                + timeoutSeconds * 1000L + "}";
+        ApiClient.Answer response = client.post("/v1/sync", body, Duration.ofSeconds(2L * timeoutSeconds));
+        JsonNode report = ApiClient.parse(response);
+        if (report.has("error")) {
+            return ApiOptions.refused(response.statusCode(), response.body());
+        }
+        if (isJson) {
+            System.out.println(response.body());
+        } else if (response.statusCode() == 200) {
+            String where =
+                    isEverywhere ? ", in every folder" : isUp ? ", in the folder of every server that answers" : "";
+            System.out.println("committed up to log index " + report.path("index") + where);
+        }
+        for (JsonNode server : report.path("absent")) {
+            System.err.println("lockstep: " + server.asString() + " does not answer, and gets it when it is back");
+        }
+        for (JsonNode file : report.path("unplaced")) {
+            System.err.println("lockstep: " + file.path("node").asString() + " cannot write "
+                    + file.path("path").asString("a file") + ", and tries again: "
+                    + file.path("reason").asString());
+        }
+        return settled(response, report);
+    }
+
+    private static int settled(ApiClient.Answer response, JsonNode report) {
+        for (JsonNode line : report.path("unsettled")) {
+            System.err.println("lockstep: not settled: " + line.asString());
+        }
+        return response.statusCode() == 200 ? ExitCode.OK : ExitCode.NOT_IN_TIME;
     }
 }

@@ -5,6 +5,8 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.wire.Messages;
+import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /// Sends requests to the other members. Thread-safe.
 public final class PeerQuestions {
+    /// The call for the status of a member, which every build answers.
+    public static final String REPORT = "overview.report";
+
     private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
 
     private final Member self;
@@ -50,6 +55,13 @@ public final class PeerQuestions {
         } catch (IOException noMember) {
             return CompletableFuture.failedFuture(noMember);
         }
+    }
+
+    /// Whether a member reports that it has no uncommitted change.
+    public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
+        Wire.NodeReport report = Messages.decode(
+                Wire.NodeReport.parser(), PeerCalls.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
+        return report.getPending() == 0 && !report.getIsFindingMore();
     }
 
     /// See [PeerCalls#carry].

@@ -5,6 +5,7 @@ import dev.lockstep.verify.Barrier;
 import dev.lockstep.verify.CatalogComparison;
 import dev.lockstep.verify.DeepVerify;
 import dev.lockstep.verify.FolderComparison;
+import dev.lockstep.verify.Gathering;
 import java.io.IOException;
 
 /// The ways to wait for the folders of all nodes, and to compare them.
@@ -22,6 +23,7 @@ public record Checks(
         try {
             return switch (method) {
                 case Barrier.PLACED -> barrier.placed(request);
+                case Gathering.COMMITTED -> barrier.gathering().committed(request);
                 case DeepVerify.DEEP -> deepVerify.serve(request);
                 case CatalogComparison.DIGESTS -> comparison.encode();
                 case EditTrace.TRACE -> trace.answer(request);

@@ -1,5 +1,6 @@
 package dev.lockstep.overview;
 
+import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.model.Bytes;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// however many clients ask. Thread-safe.
 public final class ClusterOverview implements AutoCloseable {
     private static final String PREFIX = "overview.";
-    private static final String REPORT = PREFIX + "report";
+    private static final String REPORT = PeerQuestions.REPORT;
 
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);

@@ -16,19 +16,19 @@ public final class ProposedFiles {
     private final Map<Inode, Integer> files = new HashMap<>();
     private final Map<Spot, Integer> names = new HashMap<>();
 
-    private final Map<Inode, Content> contents = new HashMap<>();
+    private final Map<Inode, IndexRecord> last = new HashMap<>();
 
     /// @param agreed the records of one change
     public void add(List<IndexRecord> agreed) {
         count(agreed, 1);
-        agreed.forEach(one -> contents.put(one.inode(), one.content()));
+        agreed.forEach(one -> last.put(one.inode(), one));
     }
 
     public void remove(List<IndexRecord> agreed) {
         count(agreed, -1);
         for (IndexRecord one : agreed) {
             if (!files.containsKey(one.inode())) {
-                contents.remove(one.inode());
+                last.remove(one.inode());
             }
         }
     }
@@ -54,7 +54,12 @@ public final class ProposedFiles {
 
     /// The content that the file's record has once its changes are decided.
     public Optional<Content> content(Inode file) {
-        return Optional.ofNullable(contents.get(file));
+        return agreed(file).map(IndexRecord::content);
+    }
+
+    /// The record of the file's last undecided change.
+    public Optional<IndexRecord> agreed(Inode file) {
+        return Optional.ofNullable(last.get(file));
     }
 
     public Set<Inode> files() {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Paths that may differ from the folder index, and when to compare them. Times are nanoseconds of a monotonic
@@ -130,8 +131,8 @@ public final class DirtyPaths {
         return dirty != null && dirty.use().mayBeOpen();
     }
 
-    void allNow(long nowNanos) {
-        for (DirtyPath dirty : List.copyOf(byPath.values())) {
+    void allNow(Subtree subtree, long nowNanos) {
+        for (DirtyPath dirty : in(subtree).toList()) {
             now(dirty.path(), dirty.sequence(), nowNanos, dirty.use().mayBeOpen() ? Use.CLOSED : Use.NONE);
         }
     }
@@ -156,8 +157,12 @@ public final class DirtyPaths {
         return byDue.isEmpty() ? Long.MAX_VALUE : Math.max(0, byDue.peek().dueNanos() - nowNanos);
     }
 
-    long oldestSequence() {
-        return byPath.values().stream().mapToLong(DirtyPath::sequence).min().orElse(Long.MAX_VALUE);
+    long oldestSequence(Subtree subtree) {
+        return in(subtree).mapToLong(DirtyPath::sequence).min().orElse(Long.MAX_VALUE);
+    }
+
+    private Stream<DirtyPath> in(Subtree subtree) {
+        return byPath.values().stream().filter(dirty -> subtree.contains(dirty.path()));
     }
 
     int size() {

@@ -56,6 +56,17 @@ final class Walk {
                     : top.startsWith(path)
                             && children.directories().contains(top.names().get(path.depth()));
         }
+
+        /// Whether `top`, or a path above it, is left and was not listed as a directory.
+        boolean reachesAsFile(RelativePath top) {
+            RelativePath path = directory.path();
+            if (top.depth() <= path.depth() || !top.startsWith(path)) {
+                return false;
+            }
+            Name name = top.names().get(path.depth());
+            return children.others().contains(name)
+                    || children.files().stream().anyMatch(file -> file.name().equals(name));
+        }
     }
 
     private final Set<RelativePath> made = new HashSet<>();
@@ -131,6 +142,14 @@ final class Walk {
                 ? children.directories().removeFirst()
                 : children.others().removeFirst();
         return new Visit(directory.path().child(name), directory.sequence(), cause);
+    }
+
+    /// The oldest hint whose visits may still reach the subtree; [Long#MAX_VALUE] if there is none.
+    long oldestSequence(Subtree subtree) {
+        return open.stream()
+                .filter(level -> level.reachesAsFile(subtree.top()))
+                .mapToLong(level -> level.directory().sequence())
+                .reduce(oldestSequence(subtree.top(), true), Math::min);
     }
 
     /// The oldest hint whose visits may still find a file in a directory or below it; [Long#MAX_VALUE] if there is

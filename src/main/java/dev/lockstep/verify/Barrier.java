@@ -7,6 +7,8 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.replica.Arrears;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.watch.FolderWatch;
@@ -24,6 +26,9 @@ import java.util.function.Predicate;
 /// Waits until all changes made in this folder are committed, or placed on every node. Thread-safe.
 public final class Barrier {
     public static final String PLACED = "verify.placed";
+    /// A request [#PLACED] that every member answers at once.
+    static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
+
     private static final int PATHS_OF_MANY = 3;
     private static final long ASK_AGAIN_MILLIS = 50;
     private static final long CALL_AGAIN_MILLIS = 250;
@@ -108,6 +113,62 @@ public final class Barrier {
         }
     }
 
+    /// The barrier in the other direction: for the changes of the other members.
+    public Gathering gathering() {
+        return new Gathering(self, new OwnFolder(), questions);
+    }
+
+    private final class OwnFolder implements Gathering.Folder {
+        @Override
+        public List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline)
+                throws InterruptedException {
+            boolean isPassed = isDone(watcher.drain().copy(), deadline)
+                    && isDone(replica.barrier(top, rescan || !watcher.state().isOk()), deadline);
+            List<String> lines =
+                    lines("committed", (isPassed ? replica.skipped(top) : replica.uncommitted(top)).join());
+            return isPassed || !lines.isEmpty() ? lines : List.of(self + " is still scanning its folder");
+        }
+
+        @Override
+        public long readIndex(long deadline) throws IOException, InterruptedException {
+            return Barrier.this.readIndex(deadline);
+        }
+
+        @Override
+        public List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException {
+            if (isDone(replica.arrived(top, logIndex), deadline)) {
+                return List.of();
+            }
+            List<String> lines = lines("placed", replica.unplaced(top, logIndex).join());
+            return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
+        }
+
+        private static boolean isDone(CompletableFuture<Void> step, long deadline) throws InterruptedException {
+            try {
+                PeerCalls.await(step, left(deadline));
+                return true;
+            } catch (IOException late) {
+                return false;
+            } finally {
+                step.cancel(false);
+            }
+        }
+
+        private List<String> lines(String verb, Arrears arrears) {
+            String start = self + " has not " + verb + " ";
+            List<String> lines = new ArrayList<>();
+            for (Problem one : arrears.some()) {
+                lines.add(start
+                        + one.path()
+                        + one.reason().lines().findFirst().map(": "::concat).orElse(""));
+            }
+            if (arrears.count() > lines.size()) {
+                lines.add(start + (arrears.count() - lines.size()) + " more");
+            }
+            return lines;
+        }
+    }
+
     /// Retries until a leader answers: there is none right after a start and during an election.
     private long readIndex(long deadline) throws IOException, InterruptedException {
         while (true) {
@@ -132,9 +193,8 @@ public final class Barrier {
         absent.removeIf(
                 peer -> peer.equals(self) || reach == Reach.NONE || (reach == Reach.ALL && !isReader.test(peer)));
         if (!absent.isEmpty()) {
-            absent.removeAll(questions
-                    .answers(PLACED, Bytes.utf8("0 0"), SIGN_OF_LIFE_MAX)
-                    .keySet());
+            absent.removeAll(
+                    questions.answers(PLACED, SIGN_OF_LIFE, SIGN_OF_LIFE_MAX).keySet());
         }
         return absent;
     }

@@ -250,6 +250,7 @@ final class KernelAsJudgeIT {
                 for (String request : List.of(
                         "POST /v1/sync {\"up\":true}",
                         "POST /v1/sync {\"all\":true,\"timeoutMillis\":100}",
+                        "POST /v1/gather {\"timeoutMillis\":100}",
                         "GET /v1/status ",
                         "GET /v1/cluster ",
                         "GET /v1/events ")) {

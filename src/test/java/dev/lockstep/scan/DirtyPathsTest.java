@@ -36,10 +36,10 @@ final class DirtyPathsTest {
 
     /// The path keeps its time, and is taken once.
     private void assertOldest() {
-        assertThat(dirty.oldestSequence()).isEqualTo(OLD);
+        assertThat(dirty.oldestSequence(Subtree.WHOLE)).isEqualTo(OLD);
         assertThat(dirty.untilDue(0)).isZero();
         assertThat(dirty.take(0, 10)).containsExactly(new DirtyPaths.DirtyPath(PATH, OLD, 0, 0, Use.CLOSED));
         assertThat(dirty.take(1_000, 10)).isEmpty();
-        assertThat(dirty.oldestSequence()).isEqualTo(Long.MAX_VALUE);
+        assertThat(dirty.oldestSequence(Subtree.WHOLE)).isEqualTo(Long.MAX_VALUE);
     }
 }

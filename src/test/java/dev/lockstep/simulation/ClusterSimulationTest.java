@@ -54,6 +54,13 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
+    /// No program works on the machine that runs `sync --from-all`, so its folder is checked every time.
+    @Test
+    void workThatMovesFindsItsFiles() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED, seed -> Gatherer.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
+                .isEmpty();
+    }
+
     @Test
     void noServerLeavesWithTheMajorityOrALastCopy() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 3, MemberRoutine::script)).isEmpty();

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// Administrators who give orders at any moment, and check each answer. For one thread.
@@ -61,7 +62,8 @@ final class Operators {
         return !retention.equals(Retention.DEFAULT);
     }
 
-    /// Adds orders to a script: `sync` at random moments and after each start, and sometimes a disk that fills.
+    /// Adds orders to a script: `sync` at random moments and after each start, `sync --from-all`, and sometimes a disk
+    /// that fills.
     static Script addedTo(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed() * 31 + 60);
         List<Script.Line> lines = new ArrayList<>(script.lines());
@@ -78,6 +80,12 @@ final class Operators {
                         new Happening.DiskFills(1 + random.nextInt(machines), random.nextLong(100_000))));
             }
         }
+        for (Script.Line line : script.lines()) {
+            if (random.nextInt(8) == 0) {
+                Happening gathers = new Happening.Gathers(1 + random.nextInt(machines), random.nextInt(1 << 20));
+                lines.add(new Script.Line(line.atNanos() + 1, gathers));
+            }
+        }
         lines.add(new Script.Line(0, new Happening.Syncs(1)));
         return script.with(lines);
     }
@@ -85,6 +93,7 @@ final class Operators {
     void give(Happening.Order order) {
         switch (order) {
             case Happening.Syncs(int machine) -> sync(simulation.machine(machine));
+            case Happening.Gathers(int machine, int choice) -> gather(simulation.machine(machine), choice);
             case Happening.DiskFills(int machine, long freeBytes) ->
                 simulation.machine(machine).room().limit(freeBytes);
             case Happening.Removes(int at, int machine) -> remove(simulation.machine(at), simulation.machine(machine));
@@ -101,18 +110,38 @@ final class Operators {
         if (process == null || machine.isWitness() || machine.isReader() || simulation.hasRules()) {
             return;
         }
+        var _ = commit(process, RelativePath.ROOT);
+    }
+
+    private void gather(SimulatedMachine machine, int choice) {
+        SimulatedProcess process = machine.process();
+        if (process != null && !machine.isWitness() && !simulation.hasRules()) {
+            new Gatherer(simulation, process, choice).run(this::commit);
+        }
+    }
+
+    /// @return completes when the barrier for the path has passed; never if the process ends before
+    private CompletableFuture<Void> commit(SimulatedProcess process, RelativePath top) {
+        SimulatedMachine machine = process.machine();
         List<Ledger.Owed> saved = simulation.ledger().owed().stream()
+                .filter(_ -> !machine.isReader())
                 .filter(one -> one.machine() == machine && one.kind() == Kind.FILE && one.inode().writers == 0)
                 .toList();
         Map<Ledger.Owed, RelativePath> paths = new LinkedHashMap<>();
         saved.forEach(one -> Optional.ofNullable(Ledger.find(machine.folder(), one.inode()))
+                .filter(path -> path.startsWith(top))
                 .ifPresent(path -> paths.put(one, path)));
         boolean scans = simulation.mayBeUnaware(machine);
+        CompletableFuture<Void> passed = new CompletableFuture<>();
         var _ = process.watch()
                 .drain()
                 .thenRun(() -> process.run(() -> {
-                    var _ = process.replica().barrier(scans).thenRun(() -> confirm(machine, paths));
+                    var _ = process.replica().barrier(top, scans).thenRun(() -> {
+                        confirm(machine, paths);
+                        passed.complete(null);
+                    });
                 }));
+        return passed;
     }
 
     /// Each file that was saved before the order, and has not been touched since, is committed on a majority.

@@ -125,6 +125,11 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// As `lockstep sync`.
         record Syncs(int machine) implements Order {}
 
+        /// As `lockstep sync --from-all`.
+        ///
+        /// @param choice selects one of the paths that exist then
+        record Gathers(int machine, int choice) implements Order {}
+
         /// Other programs fill the disk, until so many bytes are left for the node besides its spare.
         record DiskFills(int machine, long freeBytes) implements Order {}
 

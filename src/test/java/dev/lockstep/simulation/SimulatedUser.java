@@ -35,6 +35,7 @@ final class SimulatedUser {
     private final Map<Integer, Opened> open = new TreeMap<>();
     private final Deque<Armed> armed = new ArrayDeque<>();
     private final List<UserStep.AppendInTurn> inTurn = new ArrayList<>();
+    private long steps;
 
     private static final class Opened {
         private final Dentry dentry;
@@ -86,6 +87,7 @@ final class SimulatedUser {
     /// The node's process is about to do something on the disk.
     void actBetweenOperations() {
         if (!inTurn.isEmpty()) {
+            steps++;
             machine.disk().byUser(() -> inTurn.removeIf(this::appendsInTurn));
         }
         if (armed.isEmpty()) {
@@ -99,6 +101,7 @@ final class SimulatedUser {
 
     private void go(Armed next) {
         next.isDone = true;
+        steps++;
         simulation.tell(machine, "user", next.step);
         machine.disk().byUser(() -> {
             try {
@@ -108,6 +111,11 @@ final class SimulatedUser {
             }
         });
         simulation.wrote(next.step);
+    }
+
+    /// Grows whenever a program may have changed the folder.
+    long steps() {
+        return steps;
     }
 
     /// Ends every program that has a file open.

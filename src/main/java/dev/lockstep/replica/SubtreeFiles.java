@@ -1,0 +1,78 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.IndexRecord;
+import dev.lockstep.index.Inode;
+import dev.lockstep.materialize.Locations;
+import dev.lockstep.model.EntryId;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.reconcile.Item;
+import dev.lockstep.reconcile.ProposedFiles;
+import dev.lockstep.scan.Observation;
+import dev.lockstep.scan.Subtree;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the local changes and the unplaced entries of a [Subtree]. A file that is renamed into a subtree or out of it
+/// belongs to it. For the control loop.
+record SubtreeFiles(
+        Catalog catalog,
+        FolderIndex index,
+        Observation observation,
+        Locations locations,
+        ProposedFiles proposals,
+        Backlog backlog) {
+
+    /// The files whose changes are found, and not decided yet.
+    Set<Inode> changed(Subtree subtree) {
+        Set<Inode> files = new HashSet<>(observation.differing());
+        files.addAll(proposals.files());
+        if (!subtree.equals(Subtree.WHOLE)) {
+            files.removeIf(file -> path(file, subtree).isEmpty());
+        }
+        return files;
+    }
+
+    /// The path of a file on disk, in the index or in its proposal; empty if none of them is in the subtree.
+    Optional<RelativePath> path(Inode file, Subtree subtree) {
+        Item item = observation.item(file);
+        Stream<@Nullable RelativePath> seen = Stream.ofNullable(item).map(one -> locations.path(one.spot()));
+        Stream<IndexRecord> records =
+                Stream.concat(Stream.ofNullable(index.record(file)), proposals.agreed(file).stream());
+        return first(Stream.concat(seen, records.flatMap(this::paths)), subtree);
+    }
+
+    /// The entries that lack a commit up to `logIndex` in the folder, each with its path in the catalog or in the
+    /// folder.
+    Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
+        Map<EntryId, RelativePath> entries = new HashMap<>();
+        for (EntryId id : backlog.dirty().entries()) {
+            if (backlog.indexBefore(id) < logIndex) {
+                RelativePath agreed = catalog.<@Nullable RelativePath>read(view -> view.path(id));
+                first(
+                                Stream.concat(
+                                        Stream.ofNullable(agreed),
+                                        index.of(id).stream().flatMap(this::paths)),
+                                subtree)
+                        .ifPresent(path -> entries.put(id, path));
+            }
+        }
+        return entries;
+    }
+
+    /// They differ while the rename of a directory above is undecided.
+    private Stream<@Nullable RelativePath> paths(IndexRecord record) {
+        return Stream.of(index.path(record), locations.path(record.spot()));
+    }
+
+    private static Optional<RelativePath> first(Stream<@Nullable RelativePath> paths, Subtree subtree) {
+        return paths.filter(Objects::nonNull).filter(subtree::contains).findFirst();
+    }
+}
