@@ -14,10 +14,8 @@ import dev.lockstep.scan.Subtree;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the local changes and the unplaced entries of a [Subtree]. A file that is renamed into a subtree or out of it
@@ -43,10 +41,10 @@ record SubtreeFiles(
     /// The path of a file on disk, in the index or in its proposal; empty if none of them is in the subtree.
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);
-        Stream<@Nullable RelativePath> seen = Stream.ofNullable(item).map(one -> locations.path(one.spot()));
-        Stream<IndexRecord> records =
-                Stream.concat(Stream.ofNullable(index.record(file)), proposals.agreed(file).stream());
-        return first(Stream.concat(seen, records.flatMap(this::paths)), subtree);
+        IndexRecord record = index.record(file);
+        return (item == null ? Optional.<RelativePath>empty() : within(locations.path(item.spot()), subtree))
+                .or(() -> record == null ? Optional.empty() : path(record, subtree))
+                .or(() -> proposals.agreed(file).flatMap(agreed -> path(agreed, subtree)));
     }
 
     /// The entries that lack a commit up to `logIndex` in the folder, each with its path in the catalog or in the
@@ -56,23 +54,22 @@ record SubtreeFiles(
         for (EntryId id : backlog.dirty().entries()) {
             if (backlog.indexBefore(id) < logIndex) {
                 RelativePath agreed = catalog.<@Nullable RelativePath>read(view -> view.path(id));
-                first(
-                                Stream.concat(
-                                        Stream.ofNullable(agreed),
-                                        index.of(id).stream().flatMap(this::paths)),
-                                subtree)
+                within(agreed, subtree)
+                        .or(() -> index.of(id).stream()
+                                .flatMap(record -> path(record, subtree).stream())
+                                .findFirst())
                         .ifPresent(path -> entries.put(id, path));
             }
         }
         return entries;
     }
 
-    /// They differ while the rename of a directory above is undecided.
-    private Stream<@Nullable RelativePath> paths(IndexRecord record) {
-        return Stream.of(index.path(record), locations.path(record.spot()));
+    /// A record has two paths while the rename of a directory above is undecided.
+    private Optional<RelativePath> path(IndexRecord record, Subtree subtree) {
+        return within(index.path(record), subtree).or(() -> within(locations.path(record.spot()), subtree));
     }
 
-    private static Optional<RelativePath> first(Stream<@Nullable RelativePath> paths, Subtree subtree) {
-        return paths.filter(Objects::nonNull).filter(subtree::contains).findFirst();
+    private static Optional<RelativePath> within(@Nullable RelativePath path, Subtree subtree) {
+        return Optional.ofNullable(path).filter(subtree::contains);
     }
 }
