@@ -75,9 +75,9 @@ const replace = node =>
         `The present ${node.node} stops being a member. You get the command that puts a new one in its place. Before the new one has all files, one node less may fail.`,
         `Replace ${node.node}`,
         async () => {
-            const { command: line, givenUp = [] } = await post('v1/members/replace', { node: node.node });
+            const { command: line, givenUp = [], advice } = await post('v1/members/replace', { node: node.node });
             const losses = givenUp.map(loss => ` Given up: ${loss}.`).join('');
-            const note = `The new ${node.node} takes all files from the other nodes.${losses}`;
+            const note = `The new ${node.node} takes all files from the other nodes.${losses}${advice ? ` Note: ${advice}.` : ''}`;
             orderedOn(`Replace ${node.node}`, line, note);
         },
     );

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
@@ -133,9 +134,10 @@ final class OrderResources {
         call.report(() -> {
             Members.Replaced replaced = node.members()
                     .replace(member(call), flag(call, "force"), node.checks().holders());
-            return replaced.command()
-                    .map(command -> Map.of("givenUp", replaced.losses(), "command", command))
-                    .orElse(Map.of("givenUp", replaced.losses()));
+            Map<String, Object> answer = new TreeMap<>(Map.of("givenUp", replaced.losses()));
+            replaced.command().ifPresent(command -> answer.put("command", command));
+            replaced.advice().ifPresent(advice -> answer.put("advice", advice));
+            return answer;
         });
     }
 

@@ -175,6 +175,9 @@ final class ApiOptions {
         if (response.statusCode() == 200) {
             answer.path("givenUp").forEach(loss -> System.err.println("lockstep: warning: " + loss.asString()));
             System.out.println(answer.path("command").asString(done));
+            if (answer.has("advice")) {
+                System.err.println("lockstep: warning: " + answer.path("advice").asString());
+            }
             return ExitCode.OK;
         }
         System.err.println("lockstep: " + answer.path("error").asString(response.body()));

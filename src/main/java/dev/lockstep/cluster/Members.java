@@ -218,7 +218,8 @@ public final class Members implements FoundingAnswers.MemberView {
     /// @param command to run on the returning server; empty in a cluster without keys, where its usual command is
     /// enough
     /// @param losses  each as a clause for people
-    public record Replaced(Optional<String> command, List<String> losses) {}
+    /// @param advice  on the command, for people
+    public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
     /// Removes a node's lost store, so that the node can return with a new one. For a node that does not answer, this
     /// never refuses.
@@ -230,11 +231,16 @@ public final class Members implements FoundingAnswers.MemberView {
             throw new IOException("a node cannot replace itself: ask another one");
         }
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? " --reader" : "";
+        Optional<String> advice = Optional.of("if " + node + " has joined with --writes, add --writes to this command,"
+                        + " or its changes will be undone")
+                .filter(_ -> isReader(node));
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
                 ? remove(required(node), departure -> isForced || !departure.isAnswering(), survey)
                 : List.of();
         return new Replaced(
-                self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty(), losses);
+                self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty(),
+                losses,
+                advice);
     }
 
     /// Removes the member that has the newcomer's name, if it is silent: the machine has come back with an empty disk.

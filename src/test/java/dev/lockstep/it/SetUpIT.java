@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -65,6 +66,19 @@ final class SetUpIT {
         assertThat(one.log()).contains("peers on " + one.address() + ":8001");
         two.join(one.invite());
         assertThat(two.log()).contains("peers on " + two.address() + ":8001");
+    }
+
+    /// Only the reader's own state says whether it writes.
+    @Test
+    void replacingAReaderWarnsThatItsChangesWouldBeUndone() throws Exception {
+        one.start(init(one));
+        two.start(two.joining(one.invite(), "--reader", "--writes"));
+        Await.until("it reads", Duration.ofMinutes(1), () -> one.done("members").contains("reads"));
+        two.kill();
+
+        assertThat(one.done("members", "replace", two.toString()).lines())
+                .anyMatch(line -> line.startsWith("lockstep: warning: ") && line.contains("add --writes"))
+                .anyMatch(line -> line.startsWith("lockstep join ") && line.endsWith(" --reader"));
     }
 
     @Test
