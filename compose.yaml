@@ -1,4 +1,4 @@
-# Three nodes on this machine. Each has its folder in data/containers/NODE/shared. How to start them: docs/install.md
+# Three nodes on this machine. Each has its folder in data/containers/NODE/shared. How to start them: docs/containers.md
 x-node: &node
   image: lockstep
   build: .

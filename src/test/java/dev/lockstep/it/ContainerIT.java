@@ -1,8 +1,10 @@
 package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -10,14 +12,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The first process of a container, without Docker.
+/// The processes of a container, without Docker. A container that runs a node has namespaces of its own, with a name,
+/// a network without a way out, and a volume at `srv`.
 final class ContainerIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int ENDED_BY_SIGTERM = 143;
+
+    private static final Path SCRIPT = Path.of("src/dist/container.sh").toAbsolutePath();
+    private static final String VOLUME = "mount --bind volume srv";
+
+    private final List<Process> started = new ArrayList<>();
 
     @TempDir
     private Path home;
@@ -29,20 +38,85 @@ final class ContainerIT {
         String quoted = program.subList(0, program.size() - 1).stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
-        Path installed = Files.writeString(home.resolve("lockstep"), "#!/bin/sh\nexec " + quoted + " \"$@\"\n");
+        Path installed = Files.writeString(home.resolve("lockstep-program"), "#!/bin/sh\nexec " + quoted + " \"$@\"\n");
         Files.setPosixFilePermissions(installed, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createSymbolicLink(home.resolve("lockstep"), SCRIPT);
+        Files.createDirectory(home.resolve("srv"));
+        Files.createDirectory(home.resolve("volume"));
+        Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n192.0.2.10 node1\n");
+    }
+
+    @AfterEach
+    void stopAll() throws InterruptedException {
+        for (Process container : started) {
+            container.destroy();
+            container.waitFor();
+        }
     }
 
     private Process start(String... arguments) throws IOException {
+        return start(List.of(), arguments);
+    }
+
+    /// @param mounts a shell command
+    private Process container(String name, String mounts, String... arguments) throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make the namespaces");
+        String setUp = """
+                echo %s > /proc/sys/kernel/hostname
+                ip link set lo up
+                ip address add 192.0.2.10/32 dev lo
+                ip route add default dev lo src 192.0.2.10
+                mount --bind hosts /etc/hosts
+                %s
+                exec "$@"
+                """.formatted(name, mounts);
+        List<String> prefix = new ArrayList<>(List.of("unshare", "--uts", "--net", "--mount"));
+        prefix.addAll(List.of("sh", "-euc", setUp, "sh", "env"));
+        prefix.addAll(environment());
+        return start(prefix, arguments);
+    }
+
+    private List<String> environment() {
+        return List.of(
+                "LOCKSTEP_FOLDER=" + home.resolve("srv/shared"),
+                "LOCKSTEP_LISTEN=node1:8001",
+                "PATH=" + home + ":" + System.getenv("PATH"),
+                "LC_ALL=C.UTF-8");
+    }
+
+    /// As `docker exec`.
+    private Shell.Ended inside(Process container, String script) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
-                List.of(Path.of("src/dist/container.sh").toAbsolutePath().toString()));
+                List.of("nsenter", "--target", "" + container.pid(), "--uts", "--net", "--mount", "env"));
+        command.addAll(environment());
+        command.addAll(List.of("sh", "-c", script));
+        return Shell.run(home, command, SOON);
+    }
+
+    /// The exit status of the image's health check.
+    private int health(Process container) throws IOException, InterruptedException {
+        String check = Files.readAllLines(Path.of("Dockerfile")).stream()
+                .filter(line -> line.startsWith("HEALTHCHECK"))
+                .findFirst()
+                .orElseThrow();
+        return inside(container, check.split(" CMD ", 2)[1]).code();
+    }
+
+    private void awaitOutput(String text) {
+        Await.untilAsserted("it says so", SOON, () -> assertThat(output()).contains(text));
+    }
+
+    private Process start(List<String> prefix, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(prefix);
+        command.add(SCRIPT.toString());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
         builder.environment().put("PATH", home + ":" + System.getenv("PATH"));
         builder.environment().put("LC_ALL", "C.UTF-8");
-        return builder.redirectErrorStream(true)
+        started.add(builder.redirectErrorStream(true)
                 .redirectOutput(home.resolve("output").toFile())
-                .start();
+                .start());
+        return started.getLast();
     }
 
     private String output() throws IOException {
@@ -64,5 +138,78 @@ final class ContainerIT {
         String late = home.resolve("disk/shared").toString();
         Process container = start("node", "--folder", late, "--listen", "127.0.0.1:1");
         assertThat(container.waitFor()).as(output()).isEqualTo(1);
+    }
+
+    /// The node's address is the name of its machine, as in `compose.yaml`.
+    @Test
+    void blankContainerWaitsForItsSetUpAndInvitesAsSoonAsItIsHealthy() throws Exception {
+        Process container = container("node1", VOLUME, "node");
+        awaitOutput("waits until its node is set up");
+        assertThat(health(container)).isEqualTo(1);
+
+        Shell.Ended init = inside(container, "lockstep init --no-start");
+        assertThat(init.code()).as(init.output()).isZero();
+        Await.until("it is healthy", SOON, () -> health(container) == 0);
+        assertThat(inside(container, "lockstep invite").output()).startsWith("lockstep join node1:8001 ");
+        assertThat(init.output() + output()).doesNotContain("is lost with this container");
+    }
+
+    /// Libraries ask for the local host. The node then looks its own address up, to listen and to invite.
+    @Test
+    void nameOfTheMachineKeepsItsAddress() throws Exception {
+        Process container = container("node1", VOLUME, "node");
+        awaitOutput("waits until its node is set up");
+        List<String> java = new ArrayList<>(Launch.main(OwnName.class));
+        int classes = java.indexOf("-cp") + 1;
+        java.set(classes, java.get(classes) + ":" + Launch.BUILT.resolve("lockstep.jar"));
+
+        assertThat(inside(container, "'" + String.join("' '", java) + "'").output())
+                .isEqualTo("192.0.2.10\n");
+    }
+
+    static final class OwnName {
+        private OwnName() {}
+
+        public static void main(String[] arguments) throws IOException {
+            var _ = InetAddress.getLocalHost();
+            System.out.println(InetAddress.getAllByName("node1")[0].getHostAddress());
+        }
+    }
+
+    @Test
+    void nextContainerHasTheSettingsAndTheNameOfTheNode() throws Exception {
+        assertThat(container("first", VOLUME, "init", "--no-start", "--history-age", "400d")
+                        .waitFor())
+                .as(output())
+                .isZero();
+
+        Process next = container("second", VOLUME, "node");
+        awaitOutput("first runs: ");
+        assertThat(inside(next, "lockstep config check").output()).contains("400");
+    }
+
+    /// An older image has left no settings on the volume.
+    @Test
+    void volumeWithoutSettingsStillRuns() throws Exception {
+        assertThat(container("node1", VOLUME, "init", "--no-start").waitFor())
+                .as(output())
+                .isZero();
+        Files.delete(home.resolve("volume/.lockstep/lockstep.toml"));
+
+        Process next = container("node1", VOLUME, "node");
+        awaitOutput("node1 runs: ");
+        assertThat(health(next)).isZero();
+    }
+
+    /// Docker gives `/srv` an anonymous volume then.
+    @Test
+    void mountOfTheFolderAloneGetsAWarning() throws Exception {
+        String anonymous = "volumes/" + "5e".repeat(32) + "/_data";
+        String mounts =
+                "mkdir -p %s/shared; mount --bind %1$s srv; mount --bind volume srv/shared".formatted(anonymous);
+        assertThat(container("node1", mounts, "init", "--no-start").waitFor())
+                .as(output())
+                .isZero();
+        assertThat(output()).contains("is lost with this container: mount a volume at " + home.resolve("srv"));
     }
 }
