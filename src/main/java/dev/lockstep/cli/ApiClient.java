@@ -18,8 +18,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /// Sends requests to the API of one node.
 final class ApiClient {
@@ -30,12 +32,54 @@ final class ApiClient {
     /// The node may have to fetch the content from another one first.
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
 
+    private static final Duration RETRY = Duration.ofMillis(500);
+
     private static final String JSON = "Content-Type: application/json\r\n";
 
     private final Address address;
     private final SocketAddress node;
 
     record Answer(int statusCode, String body) {}
+
+    /// The node has answered with an error. The message is its reason.
+    static final class Refused extends IOException {
+        private final int statusCode;
+
+        Refused(int statusCode, String body) {
+            super(reason(statusCode, body));
+            this.statusCode = statusCode;
+        }
+
+        private static String reason(int statusCode, String body) {
+            String unknown = "the node answered " + statusCode;
+            try {
+                return JsonMapper.shared().readTree(body).path("error").asString(unknown);
+            } catch (JacksonException notJson) {
+                return unknown;
+            }
+        }
+
+        int statusCode() {
+            return statusCode;
+        }
+    }
+
+    /// Connects to a node that answers, which may differ between calls.
+    @FunctionalInterface
+    interface Connection {
+        ApiClient open() throws IOException, InterruptedException;
+
+        /// Like [ApiClient#patiently], and also waits while no node answers.
+        default Answer patiently(String path) throws InterruptedException {
+            for (boolean isTold = false; ; isTold = true) {
+                try {
+                    return open().patiently(path);
+                } catch (IOException silent) {
+                    pause(silent, isTold);
+                }
+            }
+        }
+    }
 
     /// @param body must be closed by the caller
     record OpenAnswer(int statusCode, InputStream body) {}
@@ -173,6 +217,24 @@ final class ApiClient {
         }
     }
 
+    /// Like [#get], and asks again for as long as the node is busy or lacks a majority.
+    Answer patiently(String path) throws IOException, InterruptedException {
+        for (boolean isTold = false; ; isTold = true) {
+            Answer answer = get(path);
+            if (answer.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
+                return answer;
+            }
+            pause(new Refused(answer.statusCode(), answer.body()), isTold);
+        }
+    }
+
+    private static void pause(IOException cause, boolean isTold) throws InterruptedException {
+        if (!isTold) {
+            System.err.println("lockstep: " + cause.getMessage() + "; waiting for it");
+        }
+        Thread.sleep(RETRY);
+    }
+
     /// Like [#get], without a line of progress.
     Answer quietly(String path) throws IOException {
         return whole(send("GET", path, "", "", ANSWER_TIMEOUT));
@@ -281,8 +343,25 @@ final class ApiClient {
         }
     }
 
-    static JsonNode parse(Answer response) {
-        return JsonMapper.shared().readTree(response.body());
+    /// The only way from an answer to its data, so that no command takes an error for data. The report of a barrier
+    /// that has timed out is data.
+    ///
+    /// @throws Refused if the answer is an error
+    static JsonNode parse(Answer answer) throws IOException {
+        boolean isSuccess = answer.statusCode() < HttpURLConnection.HTTP_MULT_CHOICE;
+        JsonNode data;
+        try {
+            data = JsonMapper.shared().readTree(answer.body());
+        } catch (JacksonException notJson) {
+            data = MissingNode.getInstance();
+        }
+        if (!isSuccess && !(answer.statusCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT && data.has("done"))) {
+            throw new Refused(answer.statusCode(), answer.body());
+        }
+        if (!data.isObject()) {
+            throw new IOException("the answer is no JSON: check that the address is that of a node's API");
+        }
+        return data;
     }
 
     Address address() {

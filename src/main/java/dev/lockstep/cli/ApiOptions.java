@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Options that select the node to ask.
 final class ApiOptions {
@@ -131,6 +129,9 @@ final class ApiOptions {
         } catch (ApiClient.Unreachable unreachable) {
             System.err.println("lockstep: " + unreachable.getMessage());
             return ExitCode.UNREACHABLE;
+        } catch (ApiClient.Refused refused) {
+            System.err.println("lockstep: " + refused.getMessage());
+            return ExitCode.of(refused.statusCode());
         } catch (MeantPath.Outside | IllegalArgumentException wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.WRONG_USAGE;
@@ -144,13 +145,7 @@ final class ApiOptions {
     ///
     /// @param body of the response
     static int refused(int status, String body) {
-        String reason;
-        try {
-            reason = JsonMapper.shared().readTree(body).path("error").asString(body);
-        } catch (JacksonException notJson) {
-            reason = "the node answered " + status;
-        }
-        System.err.println("lockstep: " + reason);
+        System.err.println("lockstep: " + new ApiClient.Refused(status, body).getMessage());
         return ExitCode.of(status);
     }
 
@@ -170,17 +165,17 @@ final class ApiOptions {
     }
 
     static int order(ApiClient client, String path, String body, Duration timeout, String done) throws IOException {
-        ApiClient.Answer response = client.post(path, body, timeout);
-        JsonNode answer = ApiClient.parse(response);
-        if (response.statusCode() == 200) {
+        try {
+            JsonNode answer = ApiClient.parse(client.post(path, body, timeout));
             answer.path("givenUp").forEach(loss -> System.err.println("lockstep: warning: " + loss.asString()));
             System.out.println(answer.path("command").asString(done));
             if (answer.has("advice")) {
                 System.err.println("lockstep: warning: " + answer.path("advice").asString());
             }
             return ExitCode.OK;
+        } catch (ApiClient.Refused refused) {
+            System.err.println("lockstep: " + refused.getMessage());
+            return ExitCode.FAILED;
         }
-        System.err.println("lockstep: " + answer.path("error").asString(response.body()));
-        return ExitCode.FAILED;
     }
 }

@@ -97,10 +97,12 @@ record Candidate(
         return ProcessHandle.of(pid(state)).map(ProcessHandle::isAlive).orElse(false);
     }
 
-    private static boolean isMeant(ApiClient client, Path state) {
+    private static boolean isMeant(ApiClient client, Path state) throws ApiClient.Refused {
         try {
             JsonNode pid = ApiClient.parse(client.get("/v1/status")).path("pid");
             return pid.isMissingNode() || pid.asLong() == pid(state);
+        } catch (ApiClient.Refused refused) {
+            throw refused;
         } catch (IOException silent) {
             return false;
         }

@@ -148,7 +148,7 @@ final class ConflictsCommand implements Callable<Integer> {
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()
                     : Optional.of(conflict.path("copy").asString() + " stays: "
-                            + ApiClient.parse(answer).path("error").asString());
+                            + new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
         }
     }
 }

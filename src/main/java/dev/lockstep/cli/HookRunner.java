@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Runs one hook until interrupted. After every matching change, at least one run starts later. Has its own
 /// thread.
@@ -22,7 +22,6 @@ final class HookRunner {
     private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final int RETRY_SECONDS_MAX = 300;
     private static final int PLACING_SECONDS_MAX = 20;
-    private static final long RETRY_MILLIS = 500;
     /// Maximum number of runs a minute that the hook's own changes may cause.
     private static final int OWN_RUNS_MAX = 10;
 
@@ -34,7 +33,7 @@ final class HookRunner {
 
     private final Hook hook;
     private final @Nullable Path stateFile;
-    private final ChangeStream.Connection connection;
+    private final ApiClient.Connection connection;
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<JsonNode> changes = new ArrayList<>();
@@ -44,7 +43,7 @@ final class HookRunner {
 
     /// @param path      only changes below it count, in the API's form
     /// @param stateFile null to save no state
-    HookRunner(Hook hook, String path, @Nullable Path stateFile, ChangeStream.Connection connection) {
+    HookRunner(Hook hook, String path, @Nullable Path stateFile, ApiClient.Connection connection) {
         this.hook = hook;
         this.path = path;
         this.stateFile = stateFile;
@@ -87,8 +86,8 @@ final class HookRunner {
                     continue;
                 }
                 failures = runOnce(index) ? 0 : failures + 1;
-            } catch (ChangeStream.Refused refused) {
-                if (!refused.isGone()) {
+            } catch (ApiClient.Refused refused) {
+                if (refused.statusCode() != HttpURLConnection.HTTP_GONE) {
                     throw refused;
                 }
                 // The individual changes are no longer available.
@@ -106,21 +105,15 @@ final class HookRunner {
     }
 
     /// The current log index. The folder has all changes up to it, except for files that a program keeps open.
-    private String now() throws InterruptedException {
+    private String now() throws IOException, InterruptedException {
         String index = ask("/v1/changes").path("index").asString();
-        ask("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
+        // It does not matter whether the time runs out.
+        var _ = connection.patiently("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
         return index;
     }
 
-    private JsonNode ask(String resource) throws InterruptedException {
-        while (true) {
-            try {
-                ApiClient.Answer answer = connection.open().get(resource);
-                return answer.body().isEmpty() ? JsonMapper.shared().createObjectNode() : ApiClient.parse(answer);
-            } catch (IOException silent) {
-                Thread.sleep(RETRY_MILLIS);
-            }
-        }
+    private JsonNode ask(String resource) throws IOException, InterruptedException {
+        return ApiClient.parse(connection.patiently(resource));
     }
 
     /// Waits for the first change, then until a pause follows.

@@ -154,19 +154,11 @@ final class HooksCommand implements Callable<Integer> {
 
     /// Refuses a file in the folder: users who can write to the folder must not be able to run commands by it.
     private void requireNotReplicated() throws IOException, InvalidConfiguration, InterruptedException {
-        while (true) {
-            try {
-                Path folder = Path.of(ApiClient.parse(api.connect().get("/v1/status"))
-                        .path("folder")
-                        .asString());
-                if (file.toRealPath().startsWith(folder.toRealPath())) {
-                    throw new InvalidConfiguration(
-                            file + " is in the folder, and so on every server: move it elsewhere");
-                }
-                return;
-            } catch (ApiClient.Unreachable silent) {
-                TimeUnit.SECONDS.sleep(1);
-            }
+        ApiClient.Connection node = api::connect;
+        Path folder = Path.of(
+                ApiClient.parse(node.patiently("/v1/status")).path("folder").asString());
+        if (file.toRealPath().startsWith(folder.toRealPath())) {
+            throw new InvalidConfiguration(file + " is in the folder, and so on every server: move it elsewhere");
         }
     }
 

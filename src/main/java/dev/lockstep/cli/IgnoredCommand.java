@@ -39,9 +39,6 @@ final class IgnoredCommand implements Callable<Integer> {
             for (String path : paths) {
                 ApiClient.Answer response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
                         + (path.endsWith("/") ? "?type=directory" : ""));
-                if (response.statusCode() != 200) {
-                    return ApiOptions.refused(response.statusCode(), response.body());
-                }
                 JsonNode answer = ApiClient.parse(response);
                 System.out.println(isJson ? response.body() : text(answer) + generated(answer));
                 isAll &= answer.path("ignored").asBoolean();

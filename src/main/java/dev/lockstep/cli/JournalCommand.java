@@ -67,9 +67,6 @@ final class JournalCommand implements Callable<Integer> {
             String before = "";
             while (true) {
                 ApiClient.Answer answer = client.get(uri + before);
-                if (answer.statusCode() != 200) {
-                    return ApiOptions.refused(answer.statusCode(), answer.body());
-                }
                 JsonNode changes = ApiClient.parse(answer).path("changes");
                 for (JsonNode change : changes) {
                     add(rows, change);

@@ -80,7 +80,7 @@ final class MarkCommand implements Callable<Integer> {
     private String index(ApiClient client) throws IOException {
         ApiClient.Answer answer = client.get("/v1/list?at=" + Moment.of(at, client));
         if (answer.statusCode() != 200) {
-            throw new IOException(ApiClient.parse(answer).path("error").asString());
+            throw new IOException(new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
         }
         return ApiClient.parse(answer).path("index").asString();
     }

@@ -50,7 +50,7 @@ final class Marks {
     private static JsonNode required(ApiClient.Answer answer) throws IOException {
         if (answer.statusCode() != 200) {
             throw new IOException("the marks cannot be read: "
-                    + ApiClient.parse(answer).path("error").asString());
+                    + new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
         }
         return ApiClient.parse(answer);
     }

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.state.Places;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import tools.jackson.databind.JsonNode;
 /// directory in the folder. If the same path exists relative to the root of the folder, that one takes precedence,
 /// for compatibility.
 final class MeantPath {
-    private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
     private static final Pattern FROM_HERE = Pattern.compile("\\.{0,2}(/|$)");
 
     private MeantPath() {}
@@ -44,10 +43,9 @@ final class MeantPath {
         if (top != null && (isElsewhere || isSame || (marked == null && top.isEmpty()))) {
             return top;
         }
-        ApiClient.Answer answer = client.get("/v1/status");
-        JsonNode status = ApiClient.parse(answer);
+        JsonNode status = ApiClient.parse(client.get("/v1/status"));
         Path folder = Path.of(status.path("folder").asString(""));
-        String inside = answer.statusCode() == OK ? inside(here, marked, folder) : null;
+        String inside = inside(here, marked, folder);
         if (inside == null) {
             if (top != null && !isFromHere) {
                 return top;
@@ -112,9 +110,14 @@ final class MeantPath {
 
     /// Whether the path exists or has a history.
     private static boolean isKnown(String path, Path folder, ApiClient client) throws IOException {
-        return Files.exists(folder.resolve(path))
-                || client.get("/v1/history/" + PathArgument.encode(path) + "?consistency=local&limit=1")
-                                .statusCode()
-                        != NOT_FOUND;
+        if (Files.exists(folder.resolve(path))) {
+            return true;
+        }
+        ApiClient.Answer history =
+                client.get("/v1/history/" + PathArgument.encode(path) + "?consistency=local&limit=1");
+        if (history.statusCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            throw new ApiClient.Refused(history.statusCode(), history.body());
+        }
+        return history.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
     }
 }

@@ -38,10 +38,11 @@ final class MembersCommand implements Callable<Integer> {
                 var _ = client.get("/v1/cluster");
             }
             ApiClient.Answer response = client.get("/v1/members");
+            JsonNode members = ApiClient.parse(response).path("members");
             if (isJson) {
                 System.out.println(response.body());
             } else {
-                for (JsonNode member : ApiClient.parse(response).path("members")) {
+                for (JsonNode member : members) {
                     System.out.printf(
                             "%-12s %-22s %-8s store %s%n",
                             member.path("node").asString(),

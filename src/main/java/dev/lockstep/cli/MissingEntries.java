@@ -72,9 +72,6 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
                 return all;
             }
             JsonNode listing = ApiClient.parse(answer);
-            if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException(listing.path("error").asString("") + "; repeat this command");
-            }
             listing.path("entries").forEach(all::add);
             if (listing.path("entries").size() < PAGE) {
                 return all;

@@ -4,7 +4,6 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
 import dev.lockstep.state.Places;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,15 +36,7 @@ final class PlaceNode {
     }
 
     private JsonNode status() throws IOException {
-        return required(client.get("/v1/status"));
-    }
-
-    private static JsonNode required(ApiClient.Answer answer) throws IOException {
-        JsonNode body = ApiClient.parse(answer);
-        if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(body.path("error").asString() + "; then repeat this command");
-        }
-        return body;
+        return ApiClient.parse(client.get("/v1/status"));
     }
 
     /// Returns when the node has compared its folder, and has placed all that it can.
@@ -90,7 +81,7 @@ final class PlaceNode {
     void accept(Places.Mount place) throws IOException, InterruptedException {
         // The node has to find the other disk before it can accept it, which this also waits for.
         requireComplete(place, List.of(place.point()));
-        required(client.post("/v1/disks/" + PathArgument.encode(name(place)), "{}", SYNC_MAX));
+        ApiClient.parse(client.post("/v1/disks/" + PathArgument.encode(name(place)), "{}", SYNC_MAX));
         long begun = System.nanoTime();
         while (status().path("toPlace").asInt() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {
             Thread.sleep(ASK_AGAIN);

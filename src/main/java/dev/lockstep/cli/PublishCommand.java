@@ -101,9 +101,6 @@ final class PublishCommand implements Callable<Integer> {
     private static int follow(ApiClient client, String path) throws IOException {
         ApiClient.Answer response = client.sync(ANSWER_MAX);
         JsonNode report = ApiClient.parse(response);
-        if (report.has("error")) {
-            return ApiOptions.refused(response.statusCode(), response.body());
-        }
         for (JsonNode server : report.path("absent")) {
             System.err.println(
                     "lockstep: " + server.asString() + " does not answer, and follows when it has all files");

@@ -68,9 +68,6 @@ final class RewindCommand implements Callable<Integer> {
                 order.with("node", node);
             }
             ApiClient.Answer answer = order.plan();
-            if (answer.statusCode() != 200) {
-                return ApiOptions.refused(answer.statusCode(), answer.body());
-            }
             JsonNode plan = ApiClient.parse(answer);
             boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
             if (!isJson || !isToDo) {

@@ -44,9 +44,6 @@ final class SearchCommand implements Callable<Integer> {
         return api.run(client -> {
             ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
                     + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
-            if (answer.statusCode() != 200) {
-                return ApiOptions.refused(answer.statusCode(), answer.body());
-            }
             List<JsonNode> found =
                     ApiClient.parse(answer).path("found").valueStream().toList();
             System.out.print(isJson ? answer.body() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));

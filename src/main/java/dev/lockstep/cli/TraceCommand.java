@@ -30,9 +30,6 @@ final class TraceCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
-            if (response.statusCode() != 200) {
-                return ApiOptions.refused(response.statusCode(), response.body());
-            }
             JsonNode stages = ApiClient.parse(response).path("stages");
             if (stages.isEmpty()) {
                 System.err.println(

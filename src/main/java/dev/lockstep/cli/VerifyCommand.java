@@ -32,9 +32,6 @@ final class VerifyCommand implements Callable<Integer> {
             System.err.println("lockstep: comparing all folders ...");
             ApiClient.Answer response = isDeep ? deep(client) : client.post("/v1/verify", "{}", Duration.ofMinutes(2));
             JsonNode report = ApiClient.parse(response);
-            if (report.has("error")) {
-                return ApiOptions.refused(response.statusCode(), response.body());
-            }
             System.out.println(isJson ? response.body() : text(report));
             return report.path("same").asBoolean(false) ? ExitCode.OK : ExitCode.FAILED;
         });

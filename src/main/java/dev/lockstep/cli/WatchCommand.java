@@ -42,18 +42,13 @@ final class WatchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            try {
-                String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
-                if (command != null) {
-                    Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
-                    new HookRunner(hook, uri, null, api::connect).run(begin, () -> {});
-                }
-                follow(new ChangeStream(api::connect, uri, List.of(), isAgreed, begin));
-                return ExitCode.OK;
-            } catch (ChangeStream.Refused refused) {
-                return ApiOptions.refused(
-                        refused.answer().statusCode(), refused.answer().body());
+            String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
+            if (command != null) {
+                Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
+                new HookRunner(hook, uri, null, api::connect).run(begin, () -> {});
             }
+            follow(new ChangeStream(api::connect, uri, List.of(), isAgreed, begin));
+            return ExitCode.OK;
         });
     }
 
