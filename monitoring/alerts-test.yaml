@@ -178,3 +178,31 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNewConflicts", alertstate="firing"})
         eval_time: 40m
         exp_samples: []
+  - name: one alert for each folder without a majority, and none for the same folder without the label
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_quorum{instance="west1"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{instance="west1", folder="/shared"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{instance="west1", folder="/photos"}', values: '0x9'}
+      - {series: 'lockstep_quorum{instance="west2"}', values: '0x9'}
+      - {series: 'lockstep_folder_quorum{instance="west2", folder="/shared"}', values: '0x9'}
+    promql_expr_test:
+      - expr: count by (instance, folder) (ALERTS{alertname="LockstepNoMajority", alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{instance="west1", folder="/photos"}', value: 1}
+          - {labels: '{instance="west2", folder="/shared"}', value: 1}
+  - name: a folder that cannot start, and one that was stopped
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_folder_up{instance="west1", folder="/photos"}', values: '0x70'}
+      - {series: 'lockstep_folder_stopped{instance="west1", folder="/photos"}', values: '0x70'}
+      - {series: 'lockstep_folder_up{instance="west1", folder="/old"}', values: '0x70'}
+      - {series: 'lockstep_folder_stopped{instance="west1", folder="/old"}', values: '1x70'}
+    promql_expr_test:
+      - expr: count by (folder) (ALERTS{alertname="LockstepFolderDown", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{folder="/photos"}', value: 1}]
+      - expr: count by (folder) (ALERTS{alertname="LockstepFolderStopped", alertstate="firing"})
+        eval_time: 61m
+        exp_samples: [{labels: '{folder="/old"}', value: 1}]

@@ -341,9 +341,12 @@ on 1 lockstep members remove server2 --folder /srv/photos
 wait_for "its node ends" inside 2 'lockstep status --folder /srv/photos 2>&1 | grep -q "was removed"'
 on 2 lockstep verify
 check "nothing was deleted" inside 2 '[ "$(ls /srv/shared/sites | xargs)" = "blog default shop" ]'
+on 1 lockstep folders stop /srv/photos
+on 1 lockstep folders start /srv/photos
 for i in 1 2; do
-  on "$i" 'rm /etc/lockstep/lockstep.d/photos.toml && systemctl restart lockstep'
+  on "$i" lockstep folders remove /srv/photos
 done
+check "its files stay" inside 2 grep -q dog /srv/photos/dog.jpg
 
 say "=== A disk that comes late, and a clock that is two months ahead"
 inside 3 'systemctl stop lockstep && mv /srv /disk && mkdir /srv && ls /disk/.lockstep/shared/history >history'

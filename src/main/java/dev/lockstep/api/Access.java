@@ -25,6 +25,7 @@ public final class Access {
     private static final int REMEMBERED_MAX = 1000;
     private static final int CREDENTIALS_MAX = 1000;
     private static final int SECRET_BYTES = 32;
+    private static final Pattern SECRET = Pattern.compile("[0-9a-f]{" + 2 * SECRET_BYTES + "}");
     private static final String FILE = "access";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -64,12 +65,22 @@ public final class Access {
     /// Creates a credential, or replaces the one with this name. Durable on return.
     ///
     /// @return the secret, which is not stored
-    synchronized String add(String name, Role role) throws IOException {
+    String add(String name, Role role) throws IOException {
+        return add(name, role, secret());
+    }
+
+    /// The same with the secret that another folder of this server has made.
+    synchronized String add(String name, Role role, String secret) throws IOException {
         requireName(name);
+        if (!SECRET.matcher(secret).matches()) {
+            throw new IllegalArgumentException("a secret is one that `lockstep access add` has printed");
+        }
+        if (ofSecret(secret).filter(owner -> !owner.name().equals(name)).isPresent()) {
+            throw new IllegalArgumentException("another credential has this secret");
+        }
         if (credentials.size() >= CREDENTIALS_MAX && !credentials.containsKey(name)) {
             throw new IllegalArgumentException("there are " + CREDENTIALS_MAX + " credentials: remove one first");
         }
-        String secret = secret();
         credentials.put(name, new Credential(role, digest(secret)));
         write();
         return secret;

@@ -31,7 +31,10 @@ final class AccessResources {
     }
 
     void add(ApiCall call) throws IOException, InterruptedException {
-        call.order(() -> Optional.of(access.add(call.required("name"), Role.parse(call.required("role")))));
+        String name = call.required("name");
+        Role role = Role.parse(call.required("role"));
+        String secret = call.body().path("secret").asString("");
+        call.order(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {

@@ -68,11 +68,12 @@ public final class ApiServer implements AutoCloseable {
     /// @param https   for other machines; null to disable
     /// @throws IOException if the server cannot listen on an address
     public static ApiServer start(Address address, @Nullable HttpsConfig https, Node node) throws IOException {
-        return start(address, https, node, true);
+        return start(address, https, node, true, FolderBoard.ofOne());
     }
 
     /// @param isFirst whether it is the node of the first folder of this process
-    public static ApiServer start(Address address, @Nullable HttpsConfig https, Node node, boolean isFirst)
+    public static ApiServer start(
+            Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderBoard board)
             throws IOException {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
         threads.setName("http");
@@ -102,7 +103,7 @@ public final class ApiServer implements AutoCloseable {
         Access access = Access.open(new DurableFiles(), node.state(), InstantSource.system());
         ServletContextHandler context = new ServletContextHandler();
         context.getServletHandler().setDecodeAmbiguousURIs(true);
-        Routes routes = new Routes(node, overview, events, access, () -> home(connector, secure, node));
+        Routes routes = new Routes(node, overview, events, access, board, () -> home(connector, secure, node));
         context.addServlet(new ServletHolder(new ApiServlet(node, routes, new Entrance(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
         server.setErrorHandler(new PlainErrors());

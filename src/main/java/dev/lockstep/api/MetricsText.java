@@ -16,36 +16,58 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/// Formats a status as Prometheus text. Labels never contain paths.
+/// Formats a status as Prometheus text. Labels never contain the paths of files.
 final class MetricsText {
     private MetricsText() {}
 
-    static String of(NodeStatus status, Members members, List<StageTime> times) throws IOException {
-        List<MetricSnapshot> all = new ArrayList<>(log(status));
-        all.addAll(folder(status));
-        all.add(gauge(
+    private record Figure(String name, String help, Labels labels, long value) {
+        /// The same figure in the series that has one sample for each folder.
+        Figure of(String folder) {
+            return new Figure(name.replace("lockstep_", "lockstep_folder_"), help, labels.add("folder", folder), value);
+        }
+    }
+
+    /// @param folders of this machine; empty if another node reports them
+    static String of(NodeStatus status, Members members, List<StageTime> times, List<FolderBoard.Row> folders)
+            throws IOException {
+        List<Figure> figures = figures(status);
+        figures.add(gauge(
                 "lockstep_servers",
                 "Voters that have the folder",
                 members.servers().size()));
-        all.add(flag(
+        figures.add(flag(
                 "lockstep_witnesses",
                 "Voters without a folder",
                 members.witness().isPresent()));
-        all.add(gauge(
+        figures.add(gauge(
                 "lockstep_readers",
                 "Members that have the folder and never vote",
                 members.readers().size()));
-        all.addAll(undone(status.undone()));
-        all.add(lag(status));
-        all.add(stages(times));
+        for (FolderBoard.Row row : folders) {
+            List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
+            own.add(flag("lockstep_up", "1 while the node of this folder runs and answers", row.status() != null));
+            own.add(flag("lockstep_stopped", "1 while an administrator has stopped this folder", row.isStopped()));
+            own.forEach(figure -> figures.add(figure.of(row.folder())));
+        }
+        List<MetricSnapshot> all = new ArrayList<>(List.of(stages(times)));
+        figures.stream().collect(Collectors.groupingBy(Figure::name)).values().forEach(one -> all.add(series(one)));
         MetricSnapshots snapshots = new MetricSnapshots(all);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrometheusTextFormatWriter.create().write(out, snapshots);
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private static List<MetricSnapshot> log(NodeStatus status) {
+    private static List<Figure> figures(NodeStatus status) {
+        List<Figure> all = new ArrayList<>(log(status));
+        all.addAll(folder(status));
+        all.addAll(undone(status.undone()));
+        all.addAll(lag(status));
+        return all;
+    }
+
+    private static List<Figure> log(NodeStatus status) {
         return List.of(
                 flag("lockstep_leader", "1 while this node leads", status.role().equals("leader")),
                 flag("lockstep_quorum", "1 while this node sees a quorum", status.hasQuorum()),
@@ -56,7 +78,7 @@ final class MetricsText {
                 gauge("lockstep_snapshot_index", "Last log index in a snapshot", status.snapshotIndex()));
     }
 
-    private static List<MetricSnapshot> folder(NodeStatus status) {
+    private static List<Figure> folder(NodeStatus status) {
         return List.of(
                 flag("lockstep_in_sync", "1 while folder and catalog agree", status.inSync()),
                 gauge("lockstep_entries", "Entries in the folder", status.entries()),
@@ -101,7 +123,7 @@ final class MetricsText {
                 gauge("lockstep_free_bytes", "Bytes free on the folder's file system", status.freeBytes()));
     }
 
-    private static List<MetricSnapshot> undone(UndoneStatus undone) {
+    private static List<Figure> undone(UndoneStatus undone) {
         return List.of(
                 gauge("lockstep_undone_changes", "Local changes undone since the start", undone.changes()),
                 gauge("lockstep_undone_files", "Copies of undone files", undone.files()),
@@ -110,17 +132,15 @@ final class MetricsText {
                 flag("lockstep_undone_large", "1 while the copies of undone files take much room", undone.isLarge()));
     }
 
-    private static MetricSnapshot lag(NodeStatus status) {
-        GaugeSnapshot.Builder lag = GaugeSnapshot.builder()
-                .name("lockstep_peer_lag")
-                .help("Commits that a peer does not hold yet; told by the leader only");
-        status.peers().stream()
+    private static List<Figure> lag(NodeStatus status) {
+        return status.peers().stream()
                 .filter(peer -> peer.lag() >= 0)
-                .forEach(peer -> lag.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                        .labels(Labels.of("peer", peer.node()))
-                        .value((double) peer.lag())
-                        .build()));
-        return lag.build();
+                .map(peer -> new Figure(
+                        "lockstep_peer_lag",
+                        "Commits that a peer does not hold yet; told by the leader only",
+                        Labels.of("peer", peer.node()),
+                        peer.lag()))
+                .toList();
     }
 
     private static MetricSnapshot stages(List<StageTime> times) {
@@ -137,17 +157,25 @@ final class MetricsText {
         return stages.build();
     }
 
-    private static GaugeSnapshot flag(String name, String help, boolean isSet) {
+    private static Figure flag(String name, String help, boolean isSet) {
         return gauge(name, help, isSet ? 1 : 0);
     }
 
-    private static GaugeSnapshot gauge(String name, String help, long value) {
-        return GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                        .value((double) value)
-                        .build())
-                .build();
+    private static Figure gauge(String name, String help, long value) {
+        return new Figure(name, help, Labels.EMPTY, value);
+    }
+
+    /// @param figures of one name
+    private static GaugeSnapshot series(List<Figure> figures) {
+        GaugeSnapshot.Builder series = GaugeSnapshot.builder()
+                .name(figures.getFirst().name())
+                .help(figures.getFirst().help());
+        for (Figure one : figures) {
+            series.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                    .labels(one.labels())
+                    .value((double) one.value())
+                    .build());
+        }
+        return series.build();
     }
 }

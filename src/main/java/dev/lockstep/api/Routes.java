@@ -69,10 +69,16 @@ final class Routes {
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
 
     /// @param home URL of this node for browsers
-    Routes(Node node, ClusterOverview overview, EventStream events, Access access, Supplier<String> home) {
+    Routes(
+            Node node,
+            ClusterOverview overview,
+            EventStream events,
+            Access access,
+            FolderBoard board,
+            Supplier<String> home) {
         files(new HistoryResources(node), new WriteResources(node.requests()), new PathResources(node));
         changes(node, overview);
-        state(new StateResources(node, overview, events));
+        state(new StateResources(node, overview, events, board));
         orders(new OrderResources(node, overview), new AccessResources(access, home, dashboard));
     }
 

@@ -29,11 +29,13 @@ final class StateResources {
     private final Node node;
     private final ClusterOverview overview;
     private final EventStream events;
+    private final FolderBoard board;
 
-    StateResources(Node node, ClusterOverview overview, EventStream events) {
+    StateResources(Node node, ClusterOverview overview, EventStream events, FolderBoard board) {
         this.node = node;
         this.overview = overview;
         this.events = events;
+        this.board = board;
     }
 
     void health(ApiCall call) throws IOException {
@@ -51,7 +53,10 @@ final class StateResources {
     }
 
     void metrics(ApiCall call) throws IOException {
-        call.text(HttpServletResponse.SC_OK, MetricsText.of(node.status(), node.members(), node.stageTimes()));
+        NodeStatus status = node.status();
+        call.text(
+                HttpServletResponse.SC_OK,
+                MetricsText.of(status, node.members(), node.stageTimes(), board.rows(status)));
     }
 
     private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds) {}

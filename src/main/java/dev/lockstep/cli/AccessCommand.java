@@ -1,6 +1,10 @@
 package dev.lockstep.cli;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,14 +29,12 @@ final class AccessCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/access");
-            if (response.statusCode() != 200) {
-                return ApiOptions.refused(response.statusCode(), response.body());
-            }
+            JsonNode all = ApiClient.parse(response).path("access");
             if (isJson) {
                 System.out.println(response.body());
                 return ExitCode.OK;
             }
-            for (JsonNode one : ApiClient.parse(response).path("access")) {
+            for (JsonNode one : all) {
                 System.out.printf(
                         "%-20s %s%n",
                         one.path("name").asString(), one.path("role").asString());
@@ -55,10 +57,41 @@ final class AccessCommand implements Callable<Integer> {
         @Option(names = "--role", required = true, description = "Its permissions: read, write or admin.")
         private String role = "";
 
+        @Option(names = "--all-folders", description = "One secret for all folders that this server has now.")
+        private boolean isForAll;
+
         @Override
         public Integer call() throws InterruptedException {
-            String body = "{\"name\":\"" + Escape.json(name) + "\",\"role\":\"" + Escape.json(role) + "\"}";
-            return api.order("/v1/access/add", body, TIMEOUT, "");
+            return ApiOptions.guarded(() -> {
+                // Nothing changes unless all nodes answer.
+                List<ApiClient> nodes = new ArrayList<>();
+                for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
+                    nodes.add(one.connect());
+                }
+                try {
+                    System.out.println(add(nodes));
+                    return ExitCode.OK;
+                } catch (ApiClient.Refused refused) {
+                    throw new IOException(refused.getMessage(), refused);
+                }
+            });
+        }
+
+        /// @return the secret, which the first node makes
+        private String add(List<ApiClient> nodes) throws IOException {
+            String secret = "";
+            for (ApiClient node : nodes) {
+                String body = ApiClient.json(Map.of("name", name, "role", role, "secret", secret));
+                String taken = ApiClient.parse(node.post("/v1/access/add", body, TIMEOUT))
+                        .path("command")
+                        .asString();
+                if (!secret.isEmpty() && !secret.equals(taken)) {
+                    throw new IOException("the node at " + node.address()
+                            + " is an older build: restart it, then repeat this command");
+                }
+                secret = taken;
+            }
+            return secret;
         }
     }
 
@@ -70,10 +103,32 @@ final class AccessCommand implements Callable<Integer> {
         @Parameters(paramLabel = "NAME", description = "Name of the credential.")
         private String name = "";
 
+        @Option(names = "--all-folders", description = "Revoke it for each folder of this server that has it.")
+        private boolean isForAll;
+
         @Override
         public Integer call() throws InterruptedException {
-            String body = "{\"name\":\"" + Escape.json(name) + "\"}";
-            return api.order("/v1/access/remove", body, TIMEOUT, "the credential of " + name + " has ended");
+            if (!isForAll) {
+                return api.run(node -> remove(node, ""));
+            }
+            int code = ExitCode.OK;
+            for (ApiOptions one : api.ofAllFolders()) {
+                String where = " for " + Folders.name(one.configuration());
+                code = ExitCode.worse(code, one.run(node -> isKnown(node) ? remove(node, where) : ExitCode.OK));
+            }
+            return code;
+        }
+
+        private boolean isKnown(ApiClient node) throws IOException {
+            return ApiClient.parse(node.get("/v1/access"))
+                    .findValuesAsString("name")
+                    .contains(name);
+        }
+
+        private int remove(ApiClient node, String where) throws IOException {
+            String body = ApiClient.json(Map.of("name", name));
+            return ApiOptions.order(
+                    node, "/v1/access/remove", body, TIMEOUT, "the credential of " + name + " has ended" + where);
         }
     }
 }

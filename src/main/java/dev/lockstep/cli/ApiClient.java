@@ -133,7 +133,7 @@ final class ApiClient {
                 return client;
             }
         }
-        throw unreachable(candidates, wayOut(given, data));
+        throw unreachable(candidates, wayOut(given, data, config));
     }
 
     /// Connects to all nodes of this machine that answer, or to the given one.
@@ -150,7 +150,7 @@ final class ApiClient {
             }
         }
         if (answering.isEmpty()) {
-            throw unreachable(candidates, wayOut(given, data));
+            throw unreachable(candidates, wayOut(given, data, config));
         }
         return answering;
     }
@@ -189,12 +189,19 @@ final class ApiClient {
                 reason.orElse(wayOut));
     }
 
-    private static String wayOut(@Nullable String given, @Nullable Path data) {
+    private static String wayOut(@Nullable String given, @Nullable Path data, @Nullable Path config) {
         if (given != null) {
             return "check the address, and that the node runs there";
         }
         if (data != null) {
             return "start them: lockstep demo --data " + data;
+        }
+        FolderSwitch wanted = new FolderSwitch(config == null ? Candidate.usualConfiguration() : config);
+        if (wanted.isOff()) {
+            return wanted.wayOut();
+        }
+        if (config != null && Folders.isFurther(config, Candidate.usualConfiguration())) {
+            return "start it: lockstep folders start " + Folders.name(config);
         }
         String start = InstalledService.howToStart();
         return start == null
@@ -362,6 +369,11 @@ final class ApiClient {
             throw new IOException("the answer is no JSON: check that the address is that of a node's API");
         }
         return data;
+    }
+
+    /// The body of a request.
+    static String json(Object order) {
+        return JsonMapper.shared().writeValueAsString(order);
     }
 
     Address address() {

@@ -38,6 +38,12 @@ final class ApiOptions {
         return ApiClient.connect(api, data, selected());
     }
 
+    /// Connects to the node that is selected now, also after the folders of this server have changed.
+    ApiClient.Connection connection() throws IOException {
+        Path selected = selected();
+        return () -> ApiClient.connect(api, data, selected);
+    }
+
     List<ApiClient> connectAll() throws IOException, InterruptedException {
         return ApiClient.connectAll(api, data, selected());
     }
@@ -47,7 +53,8 @@ final class ApiOptions {
         return meant().orElse(first());
     }
 
-    private Path first() {
+    /// The configuration file of the first folder.
+    Path first() {
         return config == null ? Candidate.usualConfiguration() : config;
     }
 
@@ -70,8 +77,24 @@ final class ApiOptions {
         return meant.orElse(config);
     }
 
-    /// The configuration file of the folder that `--folder`, an argument or the current directory is in.
+    /// Once the first folder is removed, the next one takes its place.
     private Optional<Path> meant() {
+        return named().or(
+                        () -> isFirstMissed() ? Folders.files(first()).stream().findFirst() : Optional.empty());
+    }
+
+    /// Whether the command would be about the first folder, and that was removed.
+    boolean isFirstMissed() {
+        return !isOneNamed() && Folders.isVacant(first()) && named().isEmpty();
+    }
+
+    /// Whether the user has named one folder or node, so that the others do not count.
+    boolean isOneNamed() {
+        return api != null || data != null || folder != null || System.getenv("LOCKSTEP_API") != null;
+    }
+
+    /// The configuration file of the folder that `--folder`, an argument or the current directory is in.
+    private Optional<Path> named() {
         if (folder != null) {
             return Folders.containing(folder, first());
         }
@@ -87,14 +110,30 @@ final class ApiOptions {
                 .findFirst();
     }
 
-    /// The folders of this server that the command is not about.
+    /// The configuration files of this server's folders that the command is not about.
     List<Path> otherFolders() {
-        return api != null || data != null || Folders.further(first()).isEmpty()
+        Path own = configuration();
+        return api != null || data != null
                 ? List.of()
-                : Folders.all(first()).stream()
-                        .filter(file -> !file.path().equals(configuration()))
-                        .flatMap(file -> Folders.folder(file).stream())
+                : Folders.files(first()).stream()
+                        .filter(file -> !file.equals(own))
                         .toList();
+    }
+
+    /// Options that select each folder that counts, beginning with the selected one.
+    List<ApiOptions> ofAllFolders() {
+        if (isOneNamed()) {
+            return List.of(this);
+        }
+        return Stream.concat(Stream.of(this), otherFolders().stream().map(ApiOptions::of))
+                .toList();
+    }
+
+    /// Equivalent to the option `--config` alone.
+    static ApiOptions of(Path config) {
+        ApiOptions options = new ApiOptions();
+        options.config = config;
+        return options;
     }
 
     /// The part of a command that needs a node.

@@ -20,8 +20,17 @@ import tools.jackson.databind.JsonNode;
 /// @param state   its private directory; null to accept any node at the address
 /// @param socket  of its API; null if the user named the address
 /// @param isNamed whether the user named the address; then the owner of the port is not checked
+/// @param folder  that the node must have; null unless the machine has several, whose ports may be mixed up
 record Candidate(
-        Address address, @Nullable Path state, @Nullable Path socket, boolean isNamed) {
+        Address address,
+        @Nullable Path state,
+        @Nullable Path socket,
+        boolean isNamed,
+        @Nullable Path folder) {
+    Candidate(Address address, @Nullable Path state, @Nullable Path socket, boolean isNamed) {
+        this(address, state, socket, isNamed, null);
+    }
+
     static Candidate named(Address address) {
         return new Candidate(address, null, null, true);
     }
@@ -61,7 +70,9 @@ record Candidate(
     /// The node that a file configures.
     static Candidate configured(Path config) throws IOException {
         try {
-            return NodeOptions.candidate(config);
+            Candidate one = NodeOptions.candidate(config);
+            Path folder = Folders.isOneOfSeveral(config) ? Folders.name(config) : null;
+            return new Candidate(one.address(), one.state(), one.socket(), false, folder);
         } catch (InvalidConfiguration refused) {
             throw new IOException(refused.getMessage(), refused);
         }
@@ -83,7 +94,16 @@ record Candidate(
         ApiClient client = ApiClient.at(address);
         // Another node may use its port now.
         boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
-        return isRight ? client : null;
+        return isRight && hasFolder(client) ? client : null;
+    }
+
+    private boolean hasFolder(ApiClient client) throws IOException {
+        if (folder == null) {
+            return true;
+        }
+        String answering =
+                ApiClient.parse(client.get("/v1/status")).path("folder").asString();
+        return Folders.real(Path.of(answering)).equals(Folders.real(folder));
     }
 
     /// Why the node has ended, if it cannot run without help.

@@ -22,10 +22,12 @@ final class ConfigCommand {
         @Override
         public Integer call() {
             try {
-                NodeConfig config = options.configured(null);
-                config.check(Machine.real());
-                HttpsConfig _ = options.https();
-                options.toKeep(config).values().forEach((key, value) -> System.out.println(key + " = " + value));
+                if (!Folders.isVacant(options.file())) {
+                    NodeConfig config = options.configured(null);
+                    config.check(Machine.real());
+                    HttpsConfig _ = options.https();
+                    options.toKeep(config).values().forEach((key, value) -> System.out.println(key + " = " + value));
+                }
                 for (Path file : Folders.further(options.file())) {
                     NodeOptions further = NodeOptions.further(file);
                     further.configured(null).check(Machine.real());

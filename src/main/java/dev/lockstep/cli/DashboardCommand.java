@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Option;
         description = "Print the address of the dashboard. If other machines can reach it, the address also"
                 + " signs in one browser, once, within five minutes.")
 final class DashboardCommand implements Callable<Integer> {
+    private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Mixin
@@ -27,12 +29,28 @@ final class DashboardCommand implements Callable<Integer> {
             description = "Of the person at that browser, for the journal (default: ${DEFAULT-VALUE}).")
     private String name = "browser";
 
+    @Option(
+            names = "--all-folders",
+            description = "Print a line for each folder of this server: its path and the address.")
+    private boolean isForAll;
+
     @Override
     public Integer call() throws InterruptedException {
-        return api.order(
-                "/v1/access/link",
-                "{\"role\":\"" + Escape.json(role) + "\",\"name\":\"" + Escape.json(name) + "\"}",
-                TIMEOUT,
-                "");
+        String body = ApiClient.json(Map.of("role", role, "name", name));
+        if (!isForAll) {
+            return api.order(LINK, body, TIMEOUT, "");
+        }
+        int code = ExitCode.OK;
+        for (ApiOptions one : api.ofAllFolders()) {
+            code = ExitCode.worse(code, one.run(node -> {
+                String link = ApiClient.parse(node.post(LINK, body, TIMEOUT))
+                        .path("command")
+                        .asString();
+                System.out.println(
+                        ApiClient.parse(node.get("/v1/status")).path("folder").asString() + "  " + link);
+                return ExitCode.OK;
+            }));
+        }
+        return code;
     }
 }

@@ -8,16 +8,19 @@ import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 @Command(
         name = "doctor",
-        description = "Check this server's node, its folder and the machine, and print every problem with its remedy."
-                + " With --folder: check only that directory, also before it is replicated.")
+        description =
+                "Check this server's nodes, their folders and the machine, and print every problem with its remedy."
+                        + " With --folder: check only that directory, also before it is replicated.")
 final class DoctorCommand implements Callable<Integer> {
     private static final Duration LINES_TIMEOUT = Duration.ofMinutes(3);
 
@@ -41,7 +44,13 @@ final class DoctorCommand implements Callable<Integer> {
         Path folder = api.folder();
         Findings findings = new Findings("sudo lockstep doctor" + (folder == null ? "" : " --folder " + folder));
         if (folder == null) {
-            checkNode(findings);
+            List<ApiOptions> all = api.ofAllFolders();
+            for (ApiOptions one : all) {
+                if (all.size() > 1) {
+                    findings.begin(Folders.name(one.configuration()));
+                }
+                checkNode(one, findings);
+            }
         } else {
             FolderCheck.run(folder.toAbsolutePath(), findings);
         }
@@ -52,54 +61,61 @@ final class DoctorCommand implements Callable<Integer> {
         return isCheck ? ofCluster : ExitCode.OK;
     }
 
-    private void checkNode(Findings findings) throws InterruptedException {
+    private void checkNode(ApiOptions node, Findings findings) throws InterruptedException {
         try {
-            ApiClient client = api.connect();
-            ApiClient.Answer answer = client.get("/v1/status");
-            JsonNode status = ApiClient.parse(answer);
-            if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
-                findings.unseen("the node at " + client.address() + " does not say how it is: "
-                        + status.path("error").asString(""));
-                return;
-            }
+            ApiClient client = node.connect();
+            JsonNode status = ApiClient.parse(client.get("/v1/status"));
             findings.good(status.path("node").asString() + " runs and answers at " + client.address());
             StatusCheck.run(status, findings);
-            for (JsonNode part : ApiClient.parse(client.get("/v1/room")).path("parts")) {
+            for (JsonNode part : ifOffered(client.get("/v1/room")).path("parts")) {
                 if (part.path("bytes").asLong() > 0) {
                     findings.good(Table.size(part.path("bytes").asLong()) + " in "
                             + part.path("part").asString() + "/: "
                             + part.path("bound").asString());
                 }
             }
-            JsonNode cluster = ApiClient.parse(client.get("/v1/cluster"));
-            ofCluster = ExitCode.of(cluster);
-            for (JsonNode other : cluster.path("nodes")) {
-                if (!other.path("answers").asBoolean(true)) {
-                    findings.warning(
-                            other.path("node").asString() + ": "
-                                    + other.path("why").asString(),
-                            "lockstep status says what to do");
-                }
-            }
+            checkCluster(ApiClient.parse(client.get("/v1/cluster")), findings);
             LineCheck.run(
-                    ApiClient.parse(client.post("/v1/lines", "{}", LINES_TIMEOUT))
-                            .path("lines"),
-                    findings);
-            for (JsonNode problem : ApiClient.parse(client.get("/v1/ignored")).path("problems")) {
+                    ifOffered(client.post("/v1/lines", "{}", LINES_TIMEOUT)).path("lines"), findings);
+            for (JsonNode problem : ifOffered(client.get("/v1/ignored")).path("problems")) {
                 findings.warning(".lockstepignore: " + problem.asString(), "see docs/ignore.md");
             }
             FolderCheck.run(Path.of(status.path("folder").asString()), findings);
         } catch (ApiClient.Unreachable silent) {
             findings.problem(silent.fact(), silent.wayOut());
-            checkConfiguration(findings);
+            checkConfiguration(node.configuration(), findings);
+        } catch (ApiClient.Refused refused) {
+            String fact = "the node does not say how it is: " + refused.getMessage();
+            if (refused.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                findings.unseen(fact);
+            } else {
+                findings.problem(fact, "see its log and the load of this machine, then run this command again");
+            }
         } catch (IOException | IllegalArgumentException wrong) {
             findings.problem(String.valueOf(wrong.getMessage()), "then run this command again");
         }
     }
 
+    /// Empty if the resource is for administrators only, or the node is an older build that lacks it.
+    private static JsonNode ifOffered(ApiClient.Answer answer) throws IOException {
+        boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
+                && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
+        return isOffered ? ApiClient.parse(answer) : MissingNode.getInstance();
+    }
+
+    private void checkCluster(JsonNode cluster, Findings findings) {
+        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(cluster));
+        for (JsonNode other : cluster.path("nodes")) {
+            if (!other.path("answers").asBoolean(true)) {
+                findings.warning(
+                        other.path("node").asString() + ": " + other.path("why").asString(),
+                        "lockstep status says what to do");
+            }
+        }
+    }
+
     /// Finds the reason why the node is not running.
-    private void checkConfiguration(Findings findings) {
-        Path path = api.configuration();
+    private void checkConfiguration(Path path, Findings findings) {
         if (Files.notExists(path)) {
             findings.problem("there is no configuration " + path, "make one: lockstep init, or lockstep join");
             return;
@@ -109,7 +125,8 @@ final class DoctorCommand implements Callable<Integer> {
             return;
         }
         try {
-            NodeConfig config = NodeOptions.of(path).configured(null);
+            NodeConfig config =
+                    (path.equals(api.first()) ? NodeOptions.of(path) : NodeOptions.further(path)).configured(null);
             findings.good("the configuration " + path + " can be read");
             FolderCheck.run(config.folder(), findings);
             if (Files.exists(config.state()) && !Files.isReadable(config.state())) {

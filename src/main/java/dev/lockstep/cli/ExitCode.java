@@ -42,6 +42,12 @@ final class ExitCode {
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;
     }
 
+    /// The status of the folder that needs somebody most.
+    static int worse(int one, int other) {
+        List<Integer> rising = List.of(OK, LATER, NOT_IN_TIME, FAILED, UNREACHABLE, NOW, WRONG_USAGE);
+        return one == OK || (other != OK && rising.indexOf(other) > rising.indexOf(one)) ? other : one;
+    }
+
     /// @param status of an HTTP response
     static int of(int status) {
         return switch (status) {

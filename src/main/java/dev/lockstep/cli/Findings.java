@@ -1,9 +1,10 @@
 package dev.lockstep.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -11,12 +12,17 @@ import tools.jackson.databind.json.JsonMapper;
 final class Findings {
     private final List<Noted> lines = new ArrayList<>();
     private final String asRoot;
+    private @Nullable String folder;
     private int problems;
     private boolean isPartial;
 
     /// @param level `ok`, `warning`, `unseen` or `problem`
+    /// @param folder null unless the server has several
     private record Noted(
-            String level, String fact, @Nullable String remedy) {
+            String level,
+            String fact,
+            @Nullable String remedy,
+            @Nullable String folder) {
         private String text() {
             String word = switch (level) {
                 case "ok" -> Screen.OUT.paint(Screen.Colour.GREEN, "ok       ");
@@ -33,24 +39,29 @@ final class Findings {
         this.asRoot = asRoot;
     }
 
+    /// The next findings are about this folder.
+    void begin(Path next) {
+        folder = next.toString();
+    }
+
     void good(String fact) {
-        lines.add(new Noted("ok", fact, null));
+        lines.add(new Noted("ok", fact, null, folder));
     }
 
     /// A finding that may be intended.
     void warning(String fact, String cure) {
-        lines.add(new Noted("warning", fact, cure));
+        lines.add(new Noted("warning", fact, cure, folder));
     }
 
     /// A check that this user has no permission for.
     void unseen(String fact) {
         isPartial = true;
-        lines.add(new Noted("unseen", fact, asRoot));
+        lines.add(new Noted("unseen", fact, asRoot, folder));
     }
 
     void problem(String fact, String cure) {
         problems++;
-        lines.add(new Noted("problem", fact, cure));
+        lines.add(new Noted("problem", fact, cure, folder));
     }
 
     boolean hasProblems() {
@@ -65,7 +76,15 @@ final class Findings {
     @Override
     public String toString() {
         String sum = problems == 0 ? "no problem found" : problems == 1 ? "1 problem" : problems + " problems";
-        return lines.stream().map(Noted::text).collect(Collectors.joining("\n")) + "\n" + sum
-                + (isPartial ? ", but not everything could be checked" : "") + "\n";
+        StringBuilder text = new StringBuilder();
+        String last = null;
+        for (Noted line : lines) {
+            if (!Objects.equals(last, line.folder())) {
+                text.append(last == null ? "" : "\n").append(line.folder()).append(":\n");
+                last = line.folder();
+            }
+            text.append(line.text()).append('\n');
+        }
+        return text + sum + (isPartial ? ", but not everything could be checked" : "") + "\n";
     }
 }

@@ -26,6 +26,15 @@ final class Folders {
         return directory(first).equals(config.getParent());
     }
 
+    /// Whether the machine of a configuration file has further folders.
+    static boolean isOneOfSeveral(Path config) {
+        String directory = String.valueOf(config.getParent());
+        return !further(config).isEmpty()
+                || (directory.endsWith(FURTHER)
+                        && Files.exists(
+                                Path.of(directory.substring(0, directory.length() - FURTHER.length()) + ENDING)));
+    }
+
     private static Path directory(Path first) {
         return first.resolveSibling(String.valueOf(first.getFileName()).replaceFirst("\\.toml$", "") + FURTHER);
     }
@@ -41,11 +50,36 @@ final class Folders {
         }
     }
 
+    /// The configuration files of all folders, also those with a mistake, beginning with the first.
+    static List<Path> files(Path first) {
+        List<Path> further = further(first);
+        return isVacant(first)
+                ? further
+                : Stream.concat(Stream.of(first), further.stream()).toList();
+    }
+
+    /// Whether the first folder was removed while others stay. Its file is empty then.
+    static boolean isVacant(Path first) {
+        try {
+            return Files.size(first) == 0 && !further(first).isEmpty();
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /// The folder that a file configures, or the file itself if that cannot be read.
+    static Path name(Path config) {
+        try {
+            return folder(ConfigFile.read(config)).orElse(config);
+        } catch (InvalidConfiguration unreadable) {
+            return config;
+        }
+    }
+
     /// All files that can be read, beginning with the first.
     static List<ConfigFile> all(Path first) {
         List<ConfigFile> all = new ArrayList<>();
-        for (Path file :
-                Stream.concat(Stream.of(first), further(first).stream()).toList()) {
+        for (Path file : files(first)) {
             try {
                 all.add(ConfigFile.read(file));
             } catch (InvalidConfiguration unreadable) {
@@ -53,6 +87,13 @@ final class Folders {
             }
         }
         return all;
+    }
+
+    /// The configuration file of exactly this folder. One that cannot be read goes by its own path.
+    static Optional<Path> of(Path folder, Path first) {
+        return files(first).stream()
+                .filter(file -> Files.exists(file) && real(name(file)).equals(real(folder)))
+                .findFirst();
     }
 
     /// The configuration file of the folder that contains a path.

@@ -22,20 +22,25 @@ import org.tomlj.TomlTable;
 
 /// A command that this server runs after changes.
 ///
+/// @param folder    whose changes count; null for the one that the command selects, usually the first
 /// @param paths     patterns as in `.lockstepignore`; empty for all paths
 /// @param run       shell command, for `sh -c`
 /// @param isAtStart whether to run it once when the hook is new
 /// @param timeout   after which the command is stopped
-record Hook(String name, List<String> paths, String run, boolean isAtStart, Duration timeout) {
+record Hook(String name, @Nullable Path folder, List<String> paths, String run, boolean isAtStart, Duration timeout) {
     static final Path FILE = Path.of("/etc/lockstep/hooks.toml");
     static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Set<String> KEYS = Set.of("paths", "run", "at-start", "timeout");
+    private static final Set<String> KEYS = Set.of("folder", "paths", "run", "at-start", "timeout");
     private static final Set<String> YES = Set.of("true", "yes", "on", "1");
 
     Hook {
         paths = List.copyOf(paths);
+    }
+
+    Hook(String name, List<String> paths, String run, boolean isAtStart, Duration timeout) {
+        this(name, null, paths, run, isAtStart, timeout);
     }
 
     /// Reads a file that only root and this user can change.
@@ -87,7 +92,7 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
         for (String key : table.keySet()) {
             if (!KEYS.contains(key)) {
                 throw new InvalidConfiguration(
-                        where + "no such key: " + key + "; known are paths, run, at-start, timeout");
+                        where + "no such key: " + key + "; known are folder, paths, run, at-start, timeout");
             }
         }
         if (!(table.get("run") instanceof String run) || run.isBlank()) {
@@ -102,10 +107,22 @@ record Hook(String name, List<String> paths, String run, boolean isAtStart, Dura
         paths.forEach(pattern -> checkPattern(pattern, mounted, warn));
         try {
             return new Hook(
-                    name, paths, run, isAtStart(table.get("at-start"), warn), timeout(table.get("timeout"), warn));
+                    name,
+                    folder(table.get("folder")),
+                    paths,
+                    run,
+                    isAtStart(table.get("at-start"), warn),
+                    timeout(table.get("timeout"), warn));
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(where + malformed.getMessage());
         }
+    }
+
+    private static @Nullable Path folder(@Nullable Object value) {
+        if (value != null && !(value instanceof String path && path.startsWith("/"))) {
+            throw new IllegalArgumentException("write the whole path of the folder: folder = \"/srv/photos\"");
+        }
+        return value == null ? null : Path.of(value.toString());
     }
 
     private static void checkPattern(String pattern, Map<Path, String> mounted, Consumer<String> warn) {

@@ -11,10 +11,14 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -62,7 +66,8 @@ final class HooksCommand implements Callable<Integer> {
         }
         try {
             List<Hook> hooks = Hook.read(file, mounted(), line -> System.err.println("lockstep: warning: " + line));
-            return action == null ? show(hooks) : run(hooks);
+            Map<ApiClient.Connection, List<Hook>> byNode = byNode(hooks);
+            return action == null ? show(hooks) : run(byNode);
         } catch (InvalidConfiguration wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.NEEDS_SOMEBODY;
@@ -75,13 +80,42 @@ final class HooksCommand implements Callable<Integer> {
     /// The folders and places of this server, each with its path in the folder.
     private Map<Path, String> mounted() {
         Map<Path, String> mounted = new LinkedHashMap<>();
-        Folders.all(api.configuration()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
+        Folders.all(api.first()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
         for (Places.Mount place : Places.ofMachine().all()) {
             mounted.put(place.directory(), "/" + place.point().getFileName());
         }
         // Such a place has the same path in the folder.
         mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
         return mounted;
+    }
+
+    /// Groups the hooks by the node of their folder. One whose folder this server lacks is left out with a warning, so
+    /// that removing a folder does not end the hooks of the others.
+    private Map<ApiClient.Connection, List<Hook>> byNode(List<Hook> hooks) throws IOException {
+        Map<Path, ApiClient.Connection> nodes = new HashMap<>();
+        Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
+        if (!api.isFirstMissed()) {
+            nodes.put(api.configuration(), api.connection());
+            // It gets reports also without hooks, so that it forgets those that failed before.
+            byNode.put(nodes.get(api.configuration()), new ArrayList<>());
+        }
+        for (Hook hook : hooks) {
+            Optional<Path> config = hook.folder() == null
+                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstMissed())
+                    : Folders.of(hook.folder(), api.first());
+            if (config.isEmpty()) {
+                System.err.println("lockstep: warning: " + file + ", [" + hook.name() + "] does not run: "
+                        + (hook.folder() == null
+                                ? "the first folder was removed"
+                                : hook.folder() + " is no folder of this server")
+                        + "; name one of `lockstep folders`: folder = \"DIR\"");
+                continue;
+            }
+            ApiClient.Connection node =
+                    nodes.computeIfAbsent(config.get(), one -> () -> ApiClient.connect(null, null, one));
+            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(hook);
+        }
+        return byNode;
     }
 
     private int show(List<Hook> hooks) throws IOException {
@@ -95,6 +129,7 @@ final class HooksCommand implements Callable<Integer> {
                 System.out.println(JsonMapper.shared()
                         .createObjectNode()
                         .put("hook", hook.name())
+                        .put("folder", Objects.toString(hook.folder(), null))
                         .put("index", ran == null ? null : String.valueOf(ran.index()))
                         .put("time", ran == null ? null : ran.time().toString())
                         .put("result", known == null ? null : known.result()));
@@ -113,14 +148,18 @@ final class HooksCommand implements Callable<Integer> {
     }
 
     /// Notifies the service manager once no later change can be missed.
-    private int run(List<Hook> hooks) throws IOException, InvalidConfiguration, InterruptedException {
+    private int run(Map<ApiClient.Connection, List<Hook>> byNode)
+            throws IOException, InvalidConfiguration, InterruptedException {
+        if (Folders.containing(file, api.first()).isPresent()) {
+            throw replicated();
+        }
+        List<Hook> hooks = byNode.values().stream().flatMap(List::stream).toList();
         Files.createDirectories(state);
         ServiceNotifier manager = ServiceNotifier.fromEnvironment();
         if (hooks.stream().allMatch(hook -> Files.exists(state.resolve(hook.name())))) {
             // All of them continue from their saved log index, so the service need not wait for the node.
             manager.send("READY=1");
         }
-        requireNotReplicated();
         AtomicInteger waiting = new AtomicInteger(hooks.size());
         Runnable begun = () -> {
             if (waiting.decrementAndGet() == 0) {
@@ -128,42 +167,60 @@ final class HooksCommand implements Callable<Integer> {
             }
         };
         BlockingQueue<Exception> failures = new LinkedBlockingQueue<>();
-        List<HookRunner> runners = new ArrayList<>();
-        for (Hook hook : hooks) {
-            HookRunner runner = new HookRunner(hook, "", state.resolve(hook.name()), api::connect);
-            runners.add(runner);
-            Thread.ofVirtual().name("hook-" + hook.name()).start(() -> {
-                try {
-                    runner.run(null, begun);
-                } catch (IOException | RuntimeException failed) {
-                    failures.add(new IOException("hook " + hook.name() + ": " + failed.getMessage(), failed));
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            });
-        }
+        byNode.forEach((node, own) -> inBackground("hooks", failures, () -> {
+            requireNotReplicated(node);
+            List<HookRunner> runners = own.stream()
+                    .map(hook -> new HookRunner(hook, "", state.resolve(hook.name()), node))
+                    .toList();
+            runners.forEach(
+                    runner -> inBackground("hook " + runner.hook().name(), failures, () -> runner.run(null, begun)));
+            while (true) {
+                report(node, runners);
+                TimeUnit.SECONDS.sleep(REPORT_SECONDS);
+            }
+        }));
         System.out.println(hooks.size() + " hooks from " + file);
-        Exception failure = null;
-        while (failure == null) {
-            report(runners);
-            failure = failures.poll(REPORT_SECONDS, TimeUnit.SECONDS);
-        }
+        Exception failure = failures.take();
         System.err.println("lockstep: " + failure.getMessage());
-        return ExitCode.FAILED;
+        return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_SOMEBODY : ExitCode.FAILED;
+    }
+
+    @FunctionalInterface
+    private interface Endless {
+        void run() throws IOException, InvalidConfiguration, InterruptedException;
+    }
+
+    /// Each folder has its own threads, so that a node that is down or busy delays only its own hooks.
+    private static void inBackground(String name, Queue<Exception> failures, Endless work) {
+        Thread.ofVirtual().name(name).start(() -> {
+            try {
+                work.run();
+            } catch (InvalidConfiguration wrong) {
+                failures.add(wrong);
+            } catch (IOException | RuntimeException failed) {
+                failures.add(new IOException(name + ": " + failed.getMessage(), failed));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /// Refuses a file in the folder: users who can write to the folder must not be able to run commands by it.
-    private void requireNotReplicated() throws IOException, InvalidConfiguration, InterruptedException {
-        ApiClient.Connection node = api::connect;
+    private void requireNotReplicated(ApiClient.Connection node)
+            throws IOException, InvalidConfiguration, InterruptedException {
         Path folder = Path.of(
                 ApiClient.parse(node.patiently("/v1/status")).path("folder").asString());
         if (file.toRealPath().startsWith(folder.toRealPath())) {
-            throw new InvalidConfiguration(file + " is in the folder, and so on every server: move it elsewhere");
+            throw replicated();
         }
     }
 
+    private InvalidConfiguration replicated() {
+        return new InvalidConfiguration(file + " is in the folder, and so on every server: move it elsewhere");
+    }
+
     /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.
-    private void report(List<HookRunner> runners) throws InterruptedException {
+    private static void report(ApiClient.Connection node, List<HookRunner> runners) throws InterruptedException {
         var body = JsonMapper.shared().createObjectNode();
         var failing = body.putArray("failing");
         for (HookRunner runner : runners) {
@@ -173,7 +230,7 @@ final class HooksCommand implements Callable<Integer> {
             }
         }
         try {
-            api.connect().post("/v1/hooks", body.toString(), REPORT_MAX);
+            node.open().post("/v1/hooks", body.toString(), REPORT_MAX);
         } catch (IOException silent) {
             // Ignored: the next report follows soon.
         }

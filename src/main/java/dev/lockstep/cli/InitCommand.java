@@ -64,7 +64,8 @@ final class InitCommand implements Callable<Integer> {
             if (!hasRun) {
                 options.takeBack();
                 if (InstalledService.runs(options.file())) {
-                    if (options.file().equals(ConfigFile.OF_MACHINE)) {
+                    if (options.file().equals(ConfigFile.OF_MACHINE)
+                            && Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
                         InstalledService.remove();
                     } else {
                         InstalledService.restart();

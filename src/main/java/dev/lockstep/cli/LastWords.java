@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
 /// Why a node has ended or could not start, for example because it was removed from its cluster. The reason is in the
@@ -71,5 +72,21 @@ final class LastWords {
         } catch (IOException unknown) {
             return Optional.empty();
         }
+    }
+
+    /// When they were written; empty if there are none.
+    static Optional<FileTime> time(Path state) {
+        try {
+            return Optional.of(Files.getLastModifiedTime(state.resolve(FILE)));
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether the node has ended because it is no member any more.
+    static boolean isOfRemoval(Path state) {
+        return of(state)
+                .filter(words -> words.contains(" was removed from the cluster"))
+                .isPresent();
     }
 }

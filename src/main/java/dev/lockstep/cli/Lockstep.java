@@ -34,6 +34,7 @@ public final class Lockstep {
             InviteCommand.class,
             JoinCommand.class,
             PlaceCommand.class,
+            FoldersCommand.class,
             StatusCommand.class,
             SyncCommand.class,
             WaitCommand.class,

@@ -4,8 +4,6 @@ import dev.lockstep.node.NodeConfig;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,9 +35,8 @@ final class NodeCommand implements Callable<Integer> {
             Thread.ofPlatform().daemon(true).name("input").start(() -> stopAtEndOfInput(running));
         }
         try {
-            List<Path> further = peers == null ? Folders.further(options.file()) : List.of();
-            if (!further.isEmpty()) {
-                return NodeGroup.run(options, further);
+            if (peers == null) {
+                return new NodeGroup(options).run();
             }
             NodeConfig config = options.configured(peers);
             NodeRun.inForeground(config, options.https(), node -> {});

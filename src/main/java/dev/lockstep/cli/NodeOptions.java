@@ -126,6 +126,7 @@ final class NodeOptions {
         if (peers == null && config == null && folder != null && listen == null && !Files.exists(file())) {
             throw Peers.noneGiven();
         }
+        settings.clear();
         boolean isLocal = peers != null;
         if (!isLocal || config != null) {
             addKept();

@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.api.ApiServer;
+import dev.lockstep.api.FolderBoard;
 import dev.lockstep.api.HttpsConfig;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
@@ -30,19 +31,24 @@ final class NodeRun {
     /// Runs a configured node by this machine's service if that uses the same configuration, else in this process.
     static void asInstalled(NodeOptions options, NodeConfig config, Companion companion)
             throws StartRefused, IOException, InvalidConfiguration, InterruptedException {
+        FolderSwitch wanted = new FolderSwitch(options.file());
+        wanted.release();
         if (InstalledService.runs(options.file())) {
             InstalledService.start(config);
             tell(config.node() + " runs as a service: folder " + config.folder() + ", peers on " + config.address());
             companion.accompany(ApiClient.at(config.http()));
         } else {
-            inForeground(config, options.https(), companion);
+            try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
+                watch.start();
+                inForeground(config, options.https(), companion);
+            }
         }
     }
 
     /// @param https for other machines, null if they may not use the API
     static void inForeground(NodeConfig config, @Nullable HttpsConfig https, Companion companion)
             throws StartRefused, IOException, InterruptedException {
-        untilStopped(config, https, true, cause -> fail(config, cause), companion);
+        untilStopped(config, https, true, FolderBoard.ofOne(), cause -> fail(config, cause), companion);
     }
 
     /// @param isFirst whether it is the node of the first folder of this process
@@ -51,6 +57,7 @@ final class NodeRun {
             NodeConfig config,
             @Nullable HttpsConfig https,
             boolean isFirst,
+            FolderBoard board,
             Consumer<Throwable> failed,
             Companion companion)
             throws StartRefused, IOException, InterruptedException {
@@ -64,7 +71,7 @@ final class NodeRun {
         Runtime.getRuntime().addShutdownHook(hook);
         LastWords.remove(config.state());
         try (Node node = Node.start(config, NodeRun::tell, failed);
-                ApiServer api = ApiServer.start(config.http(), https, node, isFirst);
+                ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board);
                 Periodic resting =
                         Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
             if (isFirst) {
@@ -76,7 +83,7 @@ final class NodeRun {
             if (!config.hasKeys()) {
                 tell("bound to this machine alone: nodes do not prove who they are, and the API needs no credential");
             }
-            ServiceReport report = new ServiceReport(node);
+            ServiceReport report = new ServiceReport(node, board);
             report.ready();
             companion.accompany(ApiClient.at(api.address()));
             report.untilInterrupted();
@@ -87,6 +94,7 @@ final class NodeRun {
             LastWords.remove(config.state());
             throw interrupted;
         } finally {
+            board.remove(config.folder().toString());
             stopped.countDown();
             forget(hook);
         }

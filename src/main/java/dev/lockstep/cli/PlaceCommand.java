@@ -101,8 +101,7 @@ final class PlaceCommand implements Callable<Integer> {
     private Places.Mount mount(Path real, Path folder) throws IOException {
         if (real.startsWith(folder)
                 || folder.startsWith(real)
-                || Folders.containing(real.resolveSibling(""), api.configuration())
-                        .isPresent()) {
+                || Folders.containing(real.resolveSibling(""), api.first()).isPresent()) {
             throw new IOException(real + " is in a folder already, or contains " + folder + ": name another directory");
         }
         requireNothingPrivate(real);
@@ -137,6 +136,7 @@ final class PlaceCommand implements Callable<Integer> {
     private void requireNothingPrivate(Path real) throws IOException {
         List<Path> own = new ArrayList<>(List.of(Hook.FILE, api.configuration()));
         for (ConfigFile file : Folders.all(Candidate.usualConfiguration())) {
+            own.add(file.path());
             Stream.ofNullable(file.get(ConfigFile.STATE)).map(Path::of).forEach(own::add);
         }
         for (Path one : own.stream().map(Folders::real).toList()) {

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.FolderBoard;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.state.ServiceNotifier;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 
 /// Reports to systemd that the node is ready and alive, with a line about its state, and logs changes of that state.
+/// Puts each status on the [FolderBoard].
 final class ServiceReport {
     /// A fraction of the unit's `WatchdogSec=`.
     private static final Duration EVERY = Duration.ofSeconds(5);
@@ -14,8 +16,10 @@ final class ServiceReport {
     private final ServiceNotifier notifier = ServiceNotifier.fromEnvironment();
     private final StateLog states = new StateLog();
     private final Node node;
+    private final FolderBoard board;
 
-    ServiceReport(Node node) {
+    ServiceReport(Node node, FolderBoard board) {
+        this.board = board;
         this.node = node;
     }
 
@@ -33,6 +37,7 @@ final class ServiceReport {
     private void report() {
         try {
             NodeStatus status = node.status();
+            board.put(status);
             states.see(status.hasQuorum(), status.deletionsHalted());
             // Repeats READY=1, because the first message may have been lost.
             notifier.send("READY=1", "WATCHDOG=1", "STATUS=" + line(status));

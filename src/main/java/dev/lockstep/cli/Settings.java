@@ -47,6 +47,10 @@ final class Settings {
         values.forEach((key, text) -> written.put(key, new Setting(text, origin.apply(key), isSaved)));
     }
 
+    void clear() {
+        written.clear();
+    }
+
     boolean has(String key) {
         return written.containsKey(key);
     }

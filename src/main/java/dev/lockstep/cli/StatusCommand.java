@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,6 @@ import tools.jackson.databind.JsonNode;
 
 @Command(name = "status", description = "Show the state of the cluster and its nodes, and what to do about problems.")
 final class StatusCommand implements Callable<Integer> {
-    private static final int HTTP_OK = 200;
-
     @Mixin
     private ApiOptions api = new ApiOptions();
 
@@ -27,12 +26,25 @@ final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "End with status 8 or 9 if somebody has to act, later or now, such as when a server is down.")
+            description =
+                    "End with status 8 or 9 if somebody has to act for any folder, later or now, such as when a server is down.")
     private boolean isCheck;
 
     @Override
     public Integer call() throws InterruptedException {
-        return isJson ? api.run(this::printJson) : api.runOnAll(this::printText);
+        int code = isJson ? api.run(this::printJson) : api.runOnAll(this::printText);
+        boolean isJudged = isCheck && !api.isOneNamed();
+        for (Path other : isJson && !isJudged ? List.<Path>of() : api.otherFolders()) {
+            FolderSummary summary = FolderSummary.of(other);
+            if (!isJson) {
+                System.out.println("Another folder of this server: lockstep status --folder " + summary.folder());
+                System.out.println("  " + summary.text());
+            } else if (summary.code() != ExitCode.OK) {
+                System.err.println("lockstep: " + summary.folder() + ": " + summary.text());
+            }
+            code = isJudged ? ExitCode.worse(code, summary.code()) : code;
+        }
+        return code;
     }
 
     private int printJson(ApiClient client) throws IOException {
@@ -40,7 +52,7 @@ final class StatusCommand implements Callable<Integer> {
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         System.out.println(response.body());
-        if (response.statusCode() != HTTP_OK) {
+        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
             return ExitCode.FAILED;
         }
         return isCheck ? ExitCode.of(ApiClient.parse(cluster)) : ExitCode.OK;
@@ -51,20 +63,16 @@ final class StatusCommand implements Callable<Integer> {
         Map<String, JsonNode> statuses = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         for (ApiClient client : clients) {
-            ApiClient.Answer response = client.get("/v1/status");
-            JsonNode status = ApiClient.parse(response);
-            if (response.statusCode() == HTTP_OK) {
+            try {
+                JsonNode status = ApiClient.parse(client.get("/v1/status"));
                 statuses.put(status.path("node").asString(), status);
                 cluster = cluster == null ? ApiClient.parse(client.get("/v1/cluster")) : cluster;
-            } else {
-                failures.add(client.address() + ": " + status.path("error").asString());
+            } catch (ApiClient.Refused refused) {
+                failures.add(client.address() + ": " + refused.getMessage());
             }
         }
         if (cluster != null) {
             System.out.print(isWide ? StatusText.wide(cluster, statuses) : StatusText.of(cluster, statuses));
-            for (Path other : api.otherFolders()) {
-                System.out.println("Another folder of this server: lockstep status --folder " + other);
-            }
         }
         failures.forEach(line -> System.err.println("lockstep: " + line));
         if (cluster == null || !failures.isEmpty()) {

@@ -45,9 +45,9 @@ final class WatchCommand implements Callable<Integer> {
             String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
             if (command != null) {
                 Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
-                new HookRunner(hook, uri, null, api::connect).run(begin, () -> {});
+                new HookRunner(hook, uri, null, api.connection()).run(begin, () -> {});
             }
-            follow(new ChangeStream(api::connect, uri, List.of(), isAgreed, begin));
+            follow(new ChangeStream(api.connection(), uri, List.of(), isAgreed, begin));
             return ExitCode.OK;
         });
     }

@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,13 @@ class ExitCodeTest {
             Files.writeString(state.part(StateDirectory.INCARNATION), "damaged");
             assertThat(code(() -> state.nextStart(InstantSource.system()))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "0, 8, 8", "8, 3, 3", "3, 9, 9", "1, 8, 1", "0, 5, 5"})
+    void worstFolderDecides(int one, int other, int code) {
+        assertThat(List.of(ExitCode.worse(one, other), ExitCode.worse(other, one)))
+                .containsOnly(code);
     }
 
     /// With `--check`. A failing hook is shown at its server alone, not in the verdict.

@@ -1,0 +1,38 @@
+package dev.lockstep.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/// The state of one folder of this server, in one line.
+///
+/// @param state `running`, `stopped`, or `down` if its node should run and does not say that it does
+/// @param code  the exit status of `status --check` for this folder alone
+record FolderSummary(Path folder, String state, int code, String text) {
+    /// Asks the node that a file configures.
+    static FolderSummary of(Path config) {
+        Path folder = Folders.name(config);
+        try {
+            JsonNode cluster =
+                    ApiClient.parse(ApiClient.connect(null, null, config).get("/v1/cluster"));
+            return new FolderSummary(folder, "running", ExitCode.of(cluster), text(cluster));
+        } catch (ApiClient.Unreachable silent) {
+            String state = new FolderSwitch(config).isOff() ? "stopped" : "down";
+            return new FolderSummary(folder, state, ExitCode.UNREACHABLE, "Not replicated: " + silent.getMessage());
+        } catch (IOException | IllegalArgumentException unknown) {
+            return new FolderSummary(folder, "down", ExitCode.FAILED, "No status: " + unknown.getMessage());
+        }
+    }
+
+    /// A failing hook is shown at its server alone, not in the verdict.
+    private static String text(JsonNode cluster) {
+        return cluster.path("verdict").path("title").asString()
+                + cluster.path("nodes")
+                        .valueStream()
+                        .filter(node -> node.path("tone").asString().equals("later"))
+                        .map(node -> " " + node.path("node").asString() + ": "
+                                + node.path("why").asString() + ".")
+                        .collect(Collectors.joining());
+    }
+}
