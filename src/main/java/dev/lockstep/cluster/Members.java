@@ -88,7 +88,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().learners();
     }
 
-    /// Those of the learners that never become voters.
+    /// Those of the learners that become voters only by [Seats].
     public List<Member> readers() {
         return consensus.members().readers();
     }
