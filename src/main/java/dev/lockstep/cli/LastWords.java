@@ -2,7 +2,6 @@ package dev.lockstep.cli;
 
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Bytes;
-import dev.lockstep.node.NodeConfig;
 import dev.lockstep.periodic.Defect;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.StartRefused;
@@ -55,14 +54,10 @@ final class LastWords {
     }
 
     /// @throws StartRefused if the node has ended because its cluster removed it
-    static void requireNotRemoved(NodeConfig config) throws StartRefused {
-        if (isRemoved(config)) {
-            throw new StartRefused(config.removalText() + ": rm -r " + config.state());
+    static void requireNotRemoved(Path state) throws StartRefused {
+        if (isOfRemoval(state)) {
+            throw new StartRefused(of(state).orElse("") + ": rm -r " + state);
         }
-    }
-
-    static boolean isRemoved(NodeConfig config) {
-        return of(config.state()).equals(Optional.of(config.removalText()));
     }
 
     /// @return empty if there is none, or this user may not read it

@@ -34,7 +34,7 @@ final class LeaveCommand implements Callable<Integer> {
             NodeConfig config = NodeOptions.of(file).configured(null);
             boolean isMeant = api.folder() == null
                     || Folders.containing(api.folder(), file).isPresent();
-            if (isMeant && LastWords.isRemoved(config)) {
+            if (isMeant && LastWords.isOfRemoval(config.state())) {
                 NodeRun.tell(SetUpAgain.UNCHANGED + config.node() + " is no member");
                 return ExitCode.OK;
             }
@@ -57,7 +57,7 @@ final class LeaveCommand implements Callable<Integer> {
         }
         try {
             int status = MembersCommand.remove(client, config.node().value(), isForced);
-            if (status != ExitCode.OK && !LastWords.isRemoved(config)) {
+            if (status != ExitCode.OK && !LastWords.isOfRemoval(config.state())) {
                 return status;
             }
         } catch (IOException ended) {
@@ -78,9 +78,9 @@ final class LeaveCommand implements Callable<Integer> {
     /// @return whether the node has ended for its removal
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
         long beganNanos = System.nanoTime();
-        while (!LastWords.isRemoved(config) && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
+        while (!LastWords.isOfRemoval(config.state()) && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
             Thread.sleep(ASK_AGAIN);
         }
-        return LastWords.isRemoved(config);
+        return LastWords.isOfRemoval(config.state());
     }
 }

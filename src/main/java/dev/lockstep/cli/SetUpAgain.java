@@ -14,7 +14,7 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
     /// @param isOnlySetUp whether to start and restart nothing
     void run(boolean isOnlySetUp) throws StartRefused, IOException, InterruptedException {
         identity.requireOf(config.home());
-        LastWords.requireNotRemoved(config);
+        LastWords.requireNotRemoved(config.state());
         boolean isChanged = options.toKeep(config).write();
         boolean isRunning = StateDirectory.isInUse(config.state());
         String member = config.node() + " is a member of cluster " + identity.cluster();

@@ -4,7 +4,6 @@ import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.cluster.Peers;
 import dev.lockstep.cluster.Secret;
-import dev.lockstep.consensus.RemovedFromCluster;
 import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
@@ -202,11 +201,6 @@ public record NodeConfig(
     /// The directory with the files whose changes this node has undone.
     public Path undone() {
         return state.resolve(UndoneFiles.DIRECTORY.toString());
-    }
-
-    /// The message with which this node ends if its cluster has removed it.
-    public String removalText() {
-        return String.valueOf(new RemovedFromCluster(node).getMessage());
     }
 
     public NodeHome home() {
