@@ -3,7 +3,6 @@ package dev.lockstep.api;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -23,22 +22,21 @@ final class AccessResources {
     }
 
     void list(ApiCall call) throws IOException {
-        call.json(Map.of(
-                "access",
-                access.list().entrySet().stream()
-                        .map(one -> Map.of("name", one.getKey(), "role", one.getValue()))
-                        .toList()));
+        call.json(new Answers.Credentials(access.list().entrySet().stream()
+                .map(one -> new Answers.Granted(one.getKey(), one.getValue().toString()))
+                .toList()));
     }
 
     void add(ApiCall call) throws IOException, InterruptedException {
-        String name = call.required("name");
-        Role role = Role.parse(call.required("role"));
-        String secret = call.body().path("secret").asString("");
+        Orders.Grant order = call.body(Orders.Grant.class);
+        String name = ApiCall.required("name", order.name());
+        Role role = Role.parse(ApiCall.required("role", order.role()));
+        String secret = order.secret();
         call.order(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
-        String name = call.required("name");
+        String name = ApiCall.required("name", call.body(Orders.Revoke.class).name());
         call.perform(() -> {
             if (!access.remove(name)) {
                 throw new IOException("there is no credential of " + name);

@@ -7,9 +7,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -112,9 +110,17 @@ final class ApiCall {
         return body;
     }
 
+    /// @param type one of [Orders]
+    <T extends Record> T body(Class<T> type) {
+        return RecordJson.read(body, type);
+    }
+
     /// A text in the body.
     String required(String name) {
-        String value = body.path(name).asString("");
+        return required(name, body.path(name).asString(""));
+    }
+
+    static String required(String name, String value) {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("the body must name a " + name);
         }
@@ -161,7 +167,7 @@ final class ApiCall {
     }
 
     static void error(HttpServletResponse response, int status, String reason) throws IOException {
-        send(response, status, JsonMapper.shared().writeValueAsBytes(Map.of("error", reason)));
+        send(response, status, JsonMapper.shared().writeValueAsBytes(new Answers.Failure(reason)));
     }
 
     private static void send(HttpServletResponse response, int status, byte[] json) throws IOException {
@@ -198,18 +204,17 @@ final class ApiCall {
         void run() throws IOException, InterruptedException;
     }
 
-    /// An order that returns further fields of the answer.
+    /// An order that returns its answer.
     @FunctionalInterface
     interface Report {
-        Map<String, ?> give() throws IOException, InterruptedException;
+        Record give() throws IOException, InterruptedException;
     }
 
     /// Answers 409 with the reason if the order fails.
     void report(Report order) throws IOException, InterruptedException {
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("done", true);
+        Record answer;
         try {
-            answer.putAll(order.give());
+            answer = order.give();
         } catch (IOException refused) {
             error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
             return;
@@ -218,7 +223,7 @@ final class ApiCall {
     }
 
     void order(Order order) throws IOException, InterruptedException {
-        report(() -> order.give().map(command -> Map.of("command", command)).orElse(Map.of()));
+        report(() -> new Answers.Done(true, null, null, order.give().orElse(null), null));
     }
 
     /// Like [#order], without a command.

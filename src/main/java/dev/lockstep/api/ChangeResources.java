@@ -44,35 +44,6 @@ final class ChangeResources {
         this.changes = node.requests().changes();
     }
 
-    /// A change.
-    ///
-    /// @param what   `created`, `edited`, `moved`, `attributes`, `conflict`, `deleted` or `forgotten`
-    /// @param from   previous path of a moved entry
-    /// @param type   `file`, `symlink` or `directory`
-    /// @param size   of a file, in bytes
-    /// @param digest of a file's content; null if the caller may not read the file
-    /// @param who    the user of the API, or the owner of a file that was written in a folder; null if unknown
-    /// @param time   by the clock of the node that proposed the change
-    /// @param placed whether the answering node has placed the change in its folder; null in the journal
-    record Line(
-            long index,
-            String what,
-            String path,
-            @Nullable String from,
-            String type,
-            @Nullable Long size,
-            @Nullable String digest,
-            String mode,
-            String revision,
-            String node,
-            @Nullable String who,
-            @Nullable String time,
-            @Nullable Boolean placed) {
-        Line ofJournal() {
-            return new Line(index, what, path, from, type, size, digest, mode, revision, node, who, time, null);
-        }
-    }
-
     // --- changes ---
 
     void changes(ApiCall call) throws IOException, InterruptedException {
@@ -82,12 +53,12 @@ final class ChangeResources {
             int count = (int) call.number("last", 0, 1, LIMIT_MAX);
             call.load().awaitTurn();
             Answer.Told latest = changes.latest(0, Long.MAX_VALUE, count, filter);
-            call.json(new Told(latest.index(), shown(call, latest.changes())));
+            call.json(new Answers.ChangePage(latest.index(), shown(call, latest.changes())));
             return;
         }
         if (since == null) {
             Changes.Known known = changes.known();
-            call.json(new KnownRange(known.last(), known.first()));
+            call.json(new Answers.KnownRange(known.last(), known.first()));
             return;
         }
         OptionalLong index = MomentParameter.logIndex(changes, "since", since);
@@ -97,7 +68,7 @@ final class ChangeResources {
         }
         switch (after(call, index.getAsLong(), filter)) {
             case Answer.Told(long last, List<Changes.AgreedChange> found) ->
-                call.json(new Told(last, shown(call, found)));
+                call.json(new Answers.ChangePage(last, shown(call, found)));
             case Answer.Unknown(long first) -> unknown(first, call);
             case Answer.NoQuorum() ->
                 call.error(
@@ -121,10 +92,6 @@ final class ChangeResources {
         return changes.after(new Changes.Question(index, filter, isAgreed, limit, Duration.ZERO));
     }
 
-    private record KnownRange(long index, long first) {}
-
-    private record Told(long index, List<Line> changes) {}
-
     private record Unknown(String error, long first) {}
 
     private void unknown(long first, ApiCall call) throws IOException {
@@ -136,13 +103,13 @@ final class ChangeResources {
     }
 
     /// Without the names that the sender may not see.
-    static List<Line> shown(ApiCall call, List<Changes.AgreedChange> found) {
+    static List<Answers.ChangeLine> shown(ApiCall call, List<Changes.AgreedChange> found) {
         return found.stream()
                 .flatMap(change -> shown(call.clearance(), change).stream())
                 .toList();
     }
 
-    private static Optional<Line> shown(Clearance sender, Changes.AgreedChange change) {
+    private static Optional<Answers.ChangeLine> shown(Clearance sender, Changes.AgreedChange change) {
         JournalLine line = change.line();
         String what = name(line.what());
         @Nullable RelativePath path = line.path();
@@ -160,7 +127,7 @@ final class ChangeResources {
             from = null;
         }
         boolean isReadable = sender.mayRead(line.path(), entry);
-        return Optional.of(new Line(
+        return Optional.of(new Answers.ChangeLine(
                 line.logIndex(),
                 what,
                 Objects.requireNonNull(path).toString(),

@@ -30,21 +30,17 @@ final class JournalResources {
         this.changes = changes;
     }
 
-    /// @param index the last log index
-    /// @param first the first log index whose changes are known
-    private record Told(long index, long first, List<ChangeResources.Line> changes) {}
-
     void journal(ApiCall call) throws IOException, InterruptedException {
         call.load().awaitTurn();
         long after = logIndex(call, "since", 0);
         long before = logIndex(call, "before", Long.MAX_VALUE);
         int limit = (int) call.number("limit", LIMIT, 1, ChangeResources.LIMIT_MAX);
         Changes.Answer.Told found = changes.latest(after, before, limit, filter(call));
-        call.json(new Told(
+        call.json(new Answers.JournalPage(
                 found.index(),
                 changes.known().first(),
                 ChangeResources.shown(call, found.changes()).reversed().stream()
-                        .map(ChangeResources.Line::ofJournal)
+                        .map(Answers.ChangeLine::ofJournal)
                         .toList()));
     }
 

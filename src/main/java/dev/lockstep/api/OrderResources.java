@@ -17,9 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 
 /// Answers requests for actions of the node: barrier, verification, deletions, members.
 final class OrderResources {
@@ -38,28 +36,26 @@ final class OrderResources {
     }
 
     void sync(ApiCall call) throws IOException, InterruptedException {
+        Orders.Sync order = call.body(Orders.Sync.class);
         Barrier.Reach reach =
-                flag(call, "all") ? Barrier.Reach.ALL : flag(call, "up") ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
-        SyncReport report = node.checks().barrier().sync(reach, flag(call, "scan"), call.timeout());
+                order.all() ? Barrier.Reach.ALL : order.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
+        SyncReport report = node.checks().barrier().sync(reach, order.scan(), call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
     void gather(ApiCall call) throws IOException, InterruptedException {
-        GatherReport report =
-                node.checks().barrier().gathering().gather(call.path(), flag(call, "scan"), call.timeout());
+        boolean isScan = call.body(Orders.Gather.class).scan();
+        GatherReport report = node.checks().barrier().gathering().gather(call.path(), isScan, call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
     void verify(ApiCall call) throws IOException, InterruptedException {
-        VerifyReport report = flag(call, "deep")
-                ? node.checks().folders().verifyDeep(!flag(call, "continue"), call.timeout())
+        Orders.Verify order = call.body(Orders.Verify.class);
+        VerifyReport report = order.deep()
+                ? node.checks().folders().verifyDeep(!order.isContinued(), call.timeout())
                 : node.checks().folders().verify(call.timeout());
         boolean isRunning = report.deep().stream().anyMatch(DeepState::running);
         call.json(isRunning ? HttpServletResponse.SC_ACCEPTED : HttpServletResponse.SC_OK, report);
-    }
-
-    private static boolean flag(ApiCall call, String name) {
-        return call.body().path(name).asBoolean(false);
     }
 
     void forget(ApiCall call) throws IOException, InterruptedException {
@@ -87,11 +83,7 @@ final class OrderResources {
     }
 
     void hooks(ApiCall call) throws IOException {
-        List<String> names = call.body()
-                .path("failing")
-                .valueStream()
-                .map(JsonNode::asString)
-                .toList();
+        List<String> names = call.body(Orders.HookReport.class).failing();
         if (names.size() > HOOKS_MAX || !names.stream().allMatch(HOOK.asMatchPredicate())) {
             throw new IllegalArgumentException("failing is a list of names of hooks");
         }
@@ -100,7 +92,7 @@ final class OrderResources {
     }
 
     void owners(ApiCall call) throws IOException {
-        call.json(Map.of("owners", node.requests().owners().isByNumber() ? "numbers" : "names"));
+        call.json(new Answers.OwnerKind(node.requests().owners().isByNumber() ? "numbers" : "names"));
     }
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
@@ -108,12 +100,11 @@ final class OrderResources {
             // Asks the members for their builds: one may have been upgraded a moment ago.
             var _ = overview.viewWithoutReasons();
             boolean isNew = node.requests().owners().agree();
-            if (!flag(call, "convert")) {
-                return Map.of("changed", isNew);
+            if (!call.body(Orders.UseNumbers.class).convert()) {
+                return new Answers.NumbersUsed(true, isNew, null, null);
             }
             OwnerConversion.Counts counts = node.requests().conversion().run();
-            return Map.of(
-                    "changed", isNew || counts.converted() > 0, "converted", counts.converted(), "left", counts.left());
+            return new Answers.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
         });
     }
 
@@ -124,33 +115,44 @@ final class OrderResources {
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
-        call.report(() -> Map.of(
-                "givenUp",
-                node.members()
-                        .remove(member(call), flag(call, "force"), node.checks().holders())));
+        Orders.Dismiss order = call.body(Orders.Dismiss.class);
+        call.report(() -> {
+            List<String> losses = node.members()
+                    .remove(member(order.node()), order.force(), node.checks().holders());
+            return new Answers.Done(true, null, null, null, losses);
+        });
     }
 
     void replace(ApiCall call) throws IOException, InterruptedException {
+        Orders.Dismiss order = call.body(Orders.Dismiss.class);
         call.report(() -> {
             Members.Replaced replaced = node.members()
-                    .replace(member(call), flag(call, "force"), node.checks().holders());
-            Map<String, Object> answer = new TreeMap<>(Map.of("givenUp", replaced.losses()));
-            replaced.command().ifPresent(command -> answer.put("command", command));
-            replaced.advice().ifPresent(advice -> answer.put("advice", advice));
-            return answer;
+                    .replace(member(order.node()), order.force(), node.checks().holders());
+            return new Answers.Done(
+                    true,
+                    null,
+                    replaced.advice().orElse(null),
+                    replaced.command().orElse(null),
+                    replaced.losses());
         });
     }
 
     void address(ApiCall call) throws IOException, InterruptedException {
-        call.perform(() -> node.members().moved(member(call), Address.typed(call.required("address"), MEMBER)));
+        Orders.Readdress order = call.body(Orders.Readdress.class);
+        call.perform(() -> node.members()
+                .moved(member(order.node()), Address.typed(ApiCall.required("address", order.address()), MEMBER)));
     }
 
     void transferLeadership(ApiCall call) throws IOException, InterruptedException {
-        call.perform(() -> node.lines().survey().chooseLeader(member(call), false));
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(Orders.Lead.class).node()), false));
     }
 
     void pinLeader(ApiCall call) throws IOException, InterruptedException {
-        call.perform(() -> node.lines().survey().chooseLeader(member(call), true));
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(Orders.Lead.class).node()), true));
     }
 
     void unpinLeader(ApiCall call) throws IOException, InterruptedException {
@@ -158,10 +160,10 @@ final class OrderResources {
     }
 
     void tryLines(ApiCall call) throws IOException, InterruptedException {
-        call.json(Map.of("lines", node.lines().survey().tryLines()));
+        call.json(new Answers.Trials(node.lines().survey().tryLines()));
     }
 
-    private static NodeId member(ApiCall call) {
-        return NodeId.typed(call.required("node"));
+    private static NodeId member(String name) {
+        return NodeId.typed(ApiCall.required("node", name));
     }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Requests;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.overview.ClusterView;
+import dev.lockstep.verify.PathProblem;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -18,8 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// Answers requests to return a directory or the whole folder to an earlier moment.
 final class RewindResources {
@@ -40,7 +41,8 @@ final class RewindResources {
     /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
-        String to = call.body().path("to").asString("");
+        Orders.Rewind order = call.body(Orders.Rewind.class);
+        String to = order.to();
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
         if (moment.isEmpty()) {
@@ -52,16 +54,14 @@ final class RewindResources {
                                     + changes.known().first() + " on");
             return;
         }
-        String node = call.body().path("node").asString("");
-        JsonNode now = call.body().path("now");
         Rewinder.Wish wish = new Rewinder.Wish(
                 path,
                 moment.getAsLong(),
-                now.isNumber() ? OptionalLong.of(now.asLong()) : OptionalLong.empty(),
-                node.isEmpty() ? null : NodeId.typed(node),
-                call.body().path("keepNew").asBoolean(false),
+                order.now() == null ? OptionalLong.empty() : OptionalLong.of(order.now()),
+                order.node().isEmpty() ? null : NodeId.typed(order.node()),
+                order.keepNew(),
                 isDeletion);
-        boolean isPlan = call.body().path("plan").asBoolean(true);
+        boolean isPlan = order.plan() == null || order.plan();
         if (!isPlan && wish.now().isPresent()) {
             // Somebody has agreed to the plan.
             make(wish, call);
@@ -84,42 +84,28 @@ final class RewindResources {
 
     private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
         call.response().setContentType("application/x-ndjson");
-        Rewinding result = rewinder.make(wish, call.person().name(), (done, of) -> send(call, progress(done, of)));
-        Map<String, Object> last = new LinkedHashMap<>();
+        Rewinding result = rewinder.make(
+                wish, call.person().name(), (done, of) -> send(call, new Answers.Rewound(done, of, null, null, null)));
         switch (result) {
             case Rewinding.Made(int done, int leftCount, List<Rewinding.Left> left, long undo) -> {
-                last.putAll(progress(done, done + leftCount));
-                last.put(
-                        "left",
-                        left.stream()
-                                .map(one -> Map.of("path", one.path().toString(), "reason", one.reason()))
-                                .toList());
-                last.put("undo", undo);
+                List<PathProblem> shown = left.stream()
+                        .map(one -> new PathProblem(one.path().toString(), one.reason()))
+                        .toList();
+                send(call, new Answers.Rewound(done, done + leftCount, shown, undo, null));
             }
             case Rewinding.Interrupted(int done, int of) -> {
-                last.putAll(progress(done, of));
-                last.put("error", "no majority answers; send the same request again to go on");
+                String error = "no majority answers; send the same request again to go on";
+                send(call, new Answers.Rewound(done, of, null, null, error));
             }
             case Rewinding.Planned _,
                     Rewinding.Missing _,
                     Rewinding.Gone _,
                     Rewinding.Refused _,
-                    Rewinding.NoQuorum _ -> {
-                refuse(result, call);
-                return;
-            }
+                    Rewinding.NoQuorum _ -> refuse(result, call);
         }
-        send(call, last);
     }
 
-    private static Map<String, Object> progress(int done, int of) {
-        Map<String, Object> progress = new LinkedHashMap<>();
-        progress.put("done", done);
-        progress.put("of", of);
-        return progress;
-    }
-
-    private static void send(ApiCall call, Map<String, Object> line) throws IOException {
+    private static void send(ApiCall call, Answers.Rewound line) throws IOException {
         call.line(line);
         call.response().flushBuffer();
     }
@@ -150,25 +136,30 @@ final class RewindResources {
         return null;
     }
 
-    private static Map<String, @Nullable Object> shown(ApiCall call, RewindPlan plan) {
-        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
-        shown.put("at", plan.at());
-        shown.put("now", plan.now());
-        Optional<ChangeResources.Line> last = plan.last()
+    private static Answers.Preview shown(ApiCall call, RewindPlan plan) {
+        Optional<Answers.ChangeLine> last = plan.last()
                 .flatMap(line -> ChangeResources.shown(call, List.of(new Changes.AgreedChange(line, false))).stream()
-                        .map(ChangeResources.Line::ofJournal)
+                        .map(Answers.ChangeLine::ofJournal)
                         .findFirst());
-        shown.put("last", last.orElse(null));
         Map<String, Integer> directories = new LinkedHashMap<>();
         Map<String, List<String>> some = new LinkedHashMap<>();
         for (Fate kind : Fate.values()) {
             String name = kind.name().toLowerCase(Locale.ROOT);
-            shown.put(name, plan.files().getOrDefault(kind, 0));
             directories.put(name, plan.directories().getOrDefault(kind, 0));
             some.put(name, plan.some().getOrDefault(kind, List.of()));
         }
-        shown.put("directories", directories);
-        shown.put("some", some);
-        return shown;
+        ToIntFunction<Fate> files = kind -> plan.files().getOrDefault(kind, 0);
+        return new Answers.Preview(
+                plan.at(),
+                plan.now(),
+                last.orElse(null),
+                files.applyAsInt(Fate.BACK),
+                files.applyAsInt(Fate.OLDER),
+                files.applyAsInt(Fate.MOVED),
+                files.applyAsInt(Fate.GONE),
+                files.applyAsInt(Fate.LOST),
+                files.applyAsInt(Fate.DISPUTED),
+                directories,
+                some);
     }
 }

@@ -21,9 +21,6 @@ final class SearchResources {
     }
 
     /// @param index the log index at which it was read
-    private record Hits(long index, List<NameSearch.Found> found) {}
-
-    /// @param index the log index at which it was read
     private record Deleted(long index, List<Deletions.Deletion> deletions) {}
 
     void search(ApiCall call) throws IOException, InterruptedException {
@@ -37,8 +34,8 @@ final class SearchResources {
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
         Clearance sender = call.clearance();
         call.load().awaitTurn();
-        call.json(node.<Hits>read(
-                view -> new Hits(view.appliedIndex(), NameSearch.of(view, text, limit, sender::maySee))));
+        call.json(node.<Answers.Hits>read(
+                view -> new Answers.Hits(view.appliedIndex(), NameSearch.of(view, text, limit, sender::maySee))));
     }
 
     void deleted(ApiCall call) throws IOException, InterruptedException {

@@ -14,7 +14,6 @@ import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -70,7 +69,7 @@ final class StateResources {
     }
 
     void room(ApiCall call) throws IOException {
-        call.json(Map.of("parts", node.stateUse()));
+        call.json(new Answers.Room(node.stateUse()));
     }
 
     void cluster(ApiCall call) throws IOException {
@@ -103,27 +102,17 @@ final class StateResources {
         }
     }
 
-    private record ListedMember(
-            String node,
-            String store,
-            String address,
-            boolean votes,
-            boolean witness,
-            boolean reader,
-            @Nullable String version,
-            @Nullable String commit) {}
-
     void members(ApiCall call) throws IOException {
-        List<ListedMember> members = Stream.concat(
+        List<Answers.ListedMember> members = Stream.concat(
                         node.members().list().stream().map(member -> listed(member, true)),
                         node.members().learners().stream().map(member -> listed(member, false)))
                 .toList();
-        call.json(Map.of("members", members, "hasJoined", node.hasJoined()));
+        call.json(new Answers.Roster(members, node.hasJoined()));
     }
 
-    private ListedMember listed(Member member, boolean votes) {
+    private Answers.ListedMember listed(Member member, boolean votes) {
         MemberBuild build = overview.build(member.node());
-        return new ListedMember(
+        return new Answers.ListedMember(
                 member.node().value(),
                 member.store().value(),
                 member.address().toString(),
@@ -158,7 +147,7 @@ final class StateResources {
     }
 
     void trace(ApiCall call) throws IOException, InterruptedException {
-        call.json(Map.of("stages", node.checks().trace().of(call.path())));
+        call.json(new Answers.Stages(node.checks().trace().of(call.path())));
     }
 
     void ignored(ApiCall call) throws IOException {

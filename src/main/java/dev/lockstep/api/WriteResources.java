@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 
 /// Answers requests that change files: uploads, deletions, restores and conflicts.
 final class WriteResources {
@@ -130,16 +129,16 @@ final class WriteResources {
         List<Conflict> shown = edits.conflicts().list(limit).stream()
                 .filter(one -> !sender.isGuest() || sender.maySee(PathParameter.shown(one.copy()), true))
                 .toList();
-        call.json(Map.of("conflicts", shown));
+        call.json(new Answers.Copies(shown));
     }
 
     void settle(ApiCall call) throws IOException, InterruptedException {
-        JsonNode fileRevision = call.body().path("fileRevision");
+        Orders.Settle order = call.body(Orders.Settle.class);
         Conflicts.Settlement settlement = new Conflicts.Settlement(
-                PathParameter.shown(call.body().path("copy").asString("")),
-                Revision.parse(call.body().path("copyRevision").asString("")),
-                fileRevision.isString() ? Optional.of(Revision.parse(fileRevision.asString())) : Optional.empty(),
-                keep(call.body().path("keep").asString("")));
+                PathParameter.shown(order.copy()),
+                Revision.parse(order.copyRevision()),
+                Optional.ofNullable(order.fileRevision()).map(Revision::parse),
+                keep(order.keep()));
         Writing result = edits(call).conflicts().settle(settlement, TIMEOUT);
         if (result instanceof Writing.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
             call.json(Map.of("path", kept.toString()));
@@ -157,8 +156,6 @@ final class WriteResources {
         };
     }
 
-    private record Restoration(String path, String revision, String restored) {}
-
     static void tell(Writing result, ApiCall call) throws IOException {
         switch (result) {
             case Writing.Done(RelativePath path, Optional<Revision> revision, boolean isNew) -> {
@@ -174,7 +171,7 @@ final class WriteResources {
             }
             case Writing.Restored(RelativePath path, Revision revision, Revision from) -> {
                 call.response().setHeader("ETag", ETags.of(revision));
-                call.json(new Restoration(path.toString(), revision.toString(), from.toString()));
+                call.json(new Answers.Restoration(path.toString(), revision.toString(), from.toString()));
             }
             case Writing.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case Writing.Stale(RelativePath path, Optional<Revision> current) ->

@@ -1,16 +1,17 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "access",
@@ -29,15 +30,13 @@ final class AccessCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/access");
-            JsonNode all = ApiClient.parse(response).path("access");
+            List<Answers.Granted> all = response.as(Answers.Credentials.class).access();
             if (isJson) {
-                System.out.println(response.body());
+                System.out.println(response.text());
                 return ExitCode.OK;
             }
-            for (JsonNode one : all) {
-                System.out.printf(
-                        "%-20s %s%n",
-                        one.path("name").asString(), one.path("role").asString());
+            for (Answers.Granted one : all) {
+                System.out.printf("%-20s %s%n", one.name(), one.role());
             }
             return ExitCode.OK;
         });
@@ -81,10 +80,9 @@ final class AccessCommand implements Callable<Integer> {
         private String add(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
-                String body = ApiClient.json(Map.of("name", name, "role", role, "secret", secret));
-                String taken = ApiClient.parse(node.post("/v1/access/add", body, TIMEOUT))
-                        .path("command")
-                        .asString();
+                Answers.Done added = node.post("/v1/access/add", new Orders.Grant(name, role, secret), TIMEOUT)
+                        .as(Answers.Done.class);
+                String taken = Objects.requireNonNullElse(added.command(), "");
                 if (!secret.isEmpty() && !secret.equals(taken)) {
                     throw new IOException("the node at " + node.address()
                             + " is an older build: restart it, then repeat this command");
@@ -120,15 +118,14 @@ final class AccessCommand implements Callable<Integer> {
         }
 
         private boolean isKnown(ApiClient node) throws IOException {
-            return ApiClient.parse(node.get("/v1/access"))
-                    .findValuesAsString("name")
-                    .contains(name);
+            return node.get("/v1/access").as(Answers.Credentials.class).access().stream()
+                    .anyMatch(one -> one.name().equals(name));
         }
 
         private int remove(ApiClient node, String where) throws IOException {
-            String body = ApiClient.json(Map.of("name", name));
-            return ApiOptions.order(
-                    node, "/v1/access/remove", body, TIMEOUT, "the credential of " + name + " has ended" + where);
+            return ApiOptions.print(
+                    node.post("/v1/access/remove", new Orders.Revoke(name), TIMEOUT),
+                    "the credential of " + name + " has ended" + where);
         }
     }
 }

@@ -1,6 +1,11 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
+import dev.lockstep.api.RecordJson;
 import dev.lockstep.model.Address;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -39,24 +44,59 @@ final class ApiClient {
     private final Address address;
     private final SocketAddress node;
 
-    record Answer(int statusCode, String body) {}
+    /// The response to a request. Whoever reads an error gets [Refused], so that no command takes it for data.
+    static final class Answer {
+        private final int statusCode;
+        private final String body;
+
+        private Answer(int statusCode, String body) {
+            this.statusCode = statusCode;
+            this.body = body;
+        }
+
+        int statusCode() {
+            return statusCode;
+        }
+
+        /// @param type the record that the node's handler sends
+        <T extends Record> T as(Class<T> type) throws IOException {
+            return RecordJson.read(parse(this), type);
+        }
+
+        /// The body as the node has sent it. The report of a barrier that has timed out is no error.
+        String text() throws Refused {
+            boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
+                    && tree(body).has("done");
+            if (statusCode >= HttpURLConnection.HTTP_MULT_CHOICE && !isReport) {
+                throw refusal();
+            }
+            return body;
+        }
+
+        /// For an answer whose status the command cannot go on with.
+        Refused refusal() {
+            return new Refused(statusCode, body);
+        }
+    }
 
     /// The node has answered with an error. The message is its reason.
     static final class Refused extends IOException {
         private final int statusCode;
+        private final String body;
 
-        Refused(int statusCode, String body) {
-            super(reason(statusCode, body));
+        private Refused(int statusCode, String body) {
             this.statusCode = statusCode;
+            this.body = body;
         }
 
-        private static String reason(int statusCode, String body) {
-            String unknown = "the node answered " + statusCode;
-            try {
-                return JsonMapper.shared().readTree(body).path("error").asString(unknown);
-            } catch (JacksonException notJson) {
-                return unknown;
-            }
+        @Override
+        public String getMessage() {
+            String reason = read(body, Answers.Failure.class).error();
+            return reason.isEmpty() ? "the node answered " + statusCode : reason;
+        }
+
+        String body() {
+            return body;
         }
 
         int statusCode() {
@@ -81,8 +121,7 @@ final class ApiClient {
         }
     }
 
-    /// @param body must be closed by the caller
-    record OpenAnswer(int statusCode, InputStream body) {}
+    private record OpenAnswer(int statusCode, InputStream body) {}
 
     private ApiClient(Address address, SocketAddress node) {
         this.address = address;
@@ -231,7 +270,7 @@ final class ApiClient {
             if (answer.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
                 return answer;
             }
-            pause(new Refused(answer.statusCode(), answer.body()), isTold);
+            pause(answer.refusal(), isTold);
         }
     }
 
@@ -250,15 +289,10 @@ final class ApiClient {
     /// The work that the nodes have left, in a few words.
     String work() {
         try {
-            String left = parse(quietly("/v1/cluster"))
-                    .path("nodes")
-                    .valueStream()
-                    .filter(member -> !member.path("why").asString().equals("in step"))
-                    .map(member -> member.path("node").asString() + ": "
-                            + member.path("why").asString()
-                            + (member.path("note").isString()
-                                    ? ", " + member.path("note").asString()
-                                    : ""))
+            String left = quietly("/v1/cluster").as(ClusterView.class).nodes().stream()
+                    .filter(member -> !member.why().equals("in step"))
+                    .map(member ->
+                            member.node() + ": " + member.why() + (member.note() == null ? "" : ", " + member.note()))
                     .collect(Collectors.joining("; "));
             return left.isEmpty() ? "the node is working on it" : left;
         } catch (IOException silent) {
@@ -266,8 +300,17 @@ final class ApiClient {
         }
     }
 
+    NodeStatus status() throws IOException {
+        return get("/v1/status").as(NodeStatus.class);
+    }
+
+    ClusterView cluster() throws IOException {
+        return get("/v1/cluster").as(ClusterView.class);
+    }
+
     List<String> members() throws IOException {
-        return parse(get("/v1/members")).path("members").findValuesAsString("node").stream()
+        return get("/v1/members").as(Answers.Roster.class).members().stream()
+                .map(Answers.ListedMember::node)
                 .sorted()
                 .toList();
     }
@@ -280,12 +323,18 @@ final class ApiClient {
         List<String> members = name == null ? List.of() : members();
         if (name != null
                 && members.stream().noneMatch(name.strip()::equalsIgnoreCase)
-                && parse(get("/v1/journal?limit=1&node=" + PathArgument.encode(name)))
-                        .path("changes")
+                && get("/v1/journal?limit=1&node=" + PathArgument.encode(name))
+                        .as(Answers.JournalPage.class)
+                        .changes()
                         .isEmpty()) {
             throw new IllegalArgumentException(
                     "no node is called " + name + "; the members are " + String.join(", ", members));
         }
+    }
+
+    /// @param order one of [Orders]
+    Answer post(String path, Record order, Duration timeout) throws IOException {
+        return post(path, RecordJson.write(order), timeout);
     }
 
     Answer post(String path, String body, Duration timeout) throws IOException {
@@ -294,12 +343,12 @@ final class ApiClient {
 
     /// Waits until the changes so far are in the folder of every server that answers.
     Answer sync(Duration patience) throws IOException {
-        return post(
-                "/v1/sync", "{\"up\":true,\"timeoutMillis\":" + patience.toMillis() + "}", patience.multipliedBy(2));
+        return post("/v1/sync", new Orders.Sync(false, true, false, patience.toMillis()), patience.multipliedBy(2));
     }
 
-    OpenAnswer open(String path) throws IOException {
-        return send("GET", path, "", "", OPEN_TIMEOUT);
+    /// @return must be closed by the caller
+    InputStream open(String path) throws IOException {
+        return content(send("GET", path, "", "", OPEN_TIMEOUT));
     }
 
     /// @param fields header fields, each with its line end
@@ -308,13 +357,13 @@ final class ApiClient {
     }
 
     /// Sends a POST request whose response is read while it arrives.
-    OpenAnswer openPost(String path, String body) throws IOException {
-        return send("POST", path, JSON, body, OPEN_TIMEOUT);
+    InputStream openPost(String path, Record order) throws IOException {
+        return content(send("POST", path, JSON, RecordJson.write(order), OPEN_TIMEOUT));
     }
 
     /// @param ifMatch required current revision, null for any
     Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
-        return post(path, "{\"timeoutMillis\":" + timeout.toMillis() + "}", timeout, ifMatch);
+        return post(path, RecordJson.write(new Orders.Timed(timeout.toMillis())), timeout, ifMatch);
     }
 
     private Answer post(String path, String body, Duration timeout, @Nullable String ifMatch) throws IOException {
@@ -344,31 +393,41 @@ final class ApiClient {
         }
     }
 
+    private static InputStream content(OpenAnswer opened) throws IOException {
+        if (opened.statusCode() != HttpURLConnection.HTTP_OK) {
+            throw whole(opened).refusal();
+        }
+        return opened.body();
+    }
+
     private static Answer whole(OpenAnswer opened) throws IOException {
         try (InputStream body = opened.body()) {
             return new Answer(opened.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 
-    /// The only way from an answer to its data, so that no command takes an error for data. The report of a barrier
-    /// that has timed out is data.
+    /// The fields of an answer, also those that this build does not know.
     ///
     /// @throws Refused if the answer is an error
     static JsonNode parse(Answer answer) throws IOException {
-        boolean isSuccess = answer.statusCode() < HttpURLConnection.HTTP_MULT_CHOICE;
-        JsonNode data;
-        try {
-            data = JsonMapper.shared().readTree(answer.body());
-        } catch (JacksonException notJson) {
-            data = MissingNode.getInstance();
-        }
-        if (!isSuccess && !(answer.statusCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT && data.has("done"))) {
-            throw new Refused(answer.statusCode(), answer.body());
-        }
+        JsonNode data = tree(answer.text());
         if (!data.isObject()) {
             throw new IOException("the answer is no JSON: check that the address is that of a node's API");
         }
         return data;
+    }
+
+    /// Reads a text that may be cut off, or no JSON at all: the record then has no values.
+    static <T extends Record> T read(String text, Class<T> type) {
+        return RecordJson.read(tree(text), type);
+    }
+
+    private static JsonNode tree(String text) {
+        try {
+            return JsonMapper.shared().readTree(text);
+        } catch (JacksonException notJson) {
+            return MissingNode.getInstance();
+        }
     }
 
     /// The body of a request.

@@ -1,17 +1,19 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.RecordJson;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /// Options that select the node to ask.
 final class ApiOptions {
@@ -169,8 +171,7 @@ final class ApiOptions {
             System.err.println("lockstep: " + unreachable.getMessage());
             return ExitCode.UNREACHABLE;
         } catch (ApiClient.Refused refused) {
-            System.err.println("lockstep: " + refused.getMessage());
-            return ExitCode.of(refused.statusCode());
+            return refused(refused);
         } catch (MeantPath.Outside | IllegalArgumentException wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.WRONG_USAGE;
@@ -181,35 +182,39 @@ final class ApiOptions {
     }
 
     /// Prints why a node has refused a request.
-    ///
-    /// @param body of the response
-    static int refused(int status, String body) {
-        System.err.println("lockstep: " + new ApiClient.Refused(status, body).getMessage());
-        return ExitCode.of(status);
+    static int refused(ApiClient.Refused refused) {
+        System.err.println("lockstep: " + refused.getMessage());
+        return ExitCode.of(refused.statusCode());
     }
 
     /// The same for commands with the option `--local`.
-    static int unread(int status, String body) {
-        if (status != HttpURLConnection.HTTP_UNAVAILABLE) {
-            return refused(status, body);
+    static int unread(ApiClient.Refused refused) {
+        if (refused.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
+            return refused(refused);
         }
         System.err.println("lockstep: no majority of the nodes answers; --local shows what this node knows");
-        return ExitCode.of(status);
+        return ExitCode.of(refused.statusCode());
     }
 
-    /// Sends a POST request and prints the result: the command for another server that the node returns, or else
-    /// `done`.
+    /// Sends a POST request and prints the result by [#print].
+    int order(String path, Record order, Duration timeout, String done) throws InterruptedException {
+        return order(path, RecordJson.write(order), timeout, done);
+    }
+
     int order(String path, String body, Duration timeout, String done) throws InterruptedException {
-        return run(client -> order(client, path, body, timeout, done));
+        return run(client -> print(client.post(path, body, timeout), done));
     }
 
-    static int order(ApiClient client, String path, String body, Duration timeout, String done) throws IOException {
+    /// Prints the result of an order: the command for another server that the node returns, or else `done`.
+    static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
-            JsonNode answer = ApiClient.parse(client.post(path, body, timeout));
-            answer.path("givenUp").forEach(loss -> System.err.println("lockstep: warning: " + loss.asString()));
-            System.out.println(answer.path("command").asString(done));
-            if (answer.has("advice")) {
-                System.err.println("lockstep: warning: " + answer.path("advice").asString());
+            Answers.Done result = answer.as(Answers.Done.class);
+            if (result.givenUp() != null) {
+                result.givenUp().forEach(loss -> System.err.println("lockstep: warning: " + loss));
+            }
+            System.out.println(Objects.requireNonNullElse(result.command(), done));
+            if (result.advice() != null) {
+                System.err.println("lockstep: warning: " + result.advice());
             }
             return ExitCode.OK;
         } catch (ApiClient.Refused refused) {

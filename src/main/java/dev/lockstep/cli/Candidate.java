@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// A node of this machine that a command may use.
 ///
@@ -101,9 +100,7 @@ record Candidate(
         if (folder == null) {
             return true;
         }
-        String answering =
-                ApiClient.parse(client.get("/v1/status")).path("folder").asString();
-        return Folders.real(Path.of(answering)).equals(Folders.real(folder));
+        return Folders.real(Path.of(client.status().folder())).equals(Folders.real(folder));
     }
 
     /// Why the node has ended, if it cannot run without help.
@@ -119,8 +116,8 @@ record Candidate(
 
     private static boolean isMeant(ApiClient client, Path state) throws ApiClient.Refused {
         try {
-            JsonNode pid = ApiClient.parse(client.get("/v1/status")).path("pid");
-            return pid.isMissingNode() || pid.asLong() == pid(state);
+            long pid = client.status().pid();
+            return pid == 0 || pid == pid(state);
         } catch (ApiClient.Refused refused) {
             throw refused;
         } catch (IOException silent) {

@@ -1,7 +1,6 @@
 package dev.lockstep.cli;
 
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,15 +35,13 @@ final class CatCommand implements Callable<Integer> {
             String query = at == null
                     ? asked.query(isLocal)
                     : "?at=" + Moment.of(at, client) + (isLocal ? "&consistency=local" : "");
-            ApiClient.OpenAnswer response;
+            InputStream body;
             try (ProgressLine _ = new ProgressLine(() -> "finding and checking its bytes")) {
-                response = client.open("/v1/files/" + asked.uri() + query);
+                body = client.open("/v1/files/" + asked.uri() + query);
+            } catch (ApiClient.Refused refused) {
+                return ApiOptions.unread(refused);
             }
-            try (InputStream body = response.body()) {
-                if (response.statusCode() != 200) {
-                    return ApiOptions.unread(
-                            response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                }
+            try (body) {
                 body.transferTo(System.out);
                 System.out.flush();
                 return System.out.checkError() ? ExitCode.FAILED : ExitCode.OK;

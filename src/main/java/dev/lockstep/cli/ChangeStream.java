@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.RecordJson;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +17,18 @@ final class ChangeStream {
     private String since;
 
     /// @param index log index up to which all changes are included
-    record Page(String index, List<JsonNode> changes) {}
+    record Page(String index, List<Received> changes) {}
+
+    /// @param json as the node has sent it, for programs
+    record Received(Answers.ChangeLine line, JsonNode json) {
+        /// @param page of changes, or of the journal
+        static List<Received> in(JsonNode page) {
+            return page.path("changes")
+                    .valueStream()
+                    .map(json -> new Received(RecordJson.read(json, Answers.ChangeLine.class), json))
+                    .toList();
+        }
+    }
 
     /// @param path     in the API's form
     /// @param patterns as in `.lockstepignore`
@@ -32,7 +45,8 @@ final class ChangeStream {
 
     /// The node's current log index.
     static String now(ApiClient client) throws IOException {
-        return ApiClient.parse(client.get("/v1/changes")).path("index").asString();
+        return Long.toString(
+                client.get("/v1/changes").as(Answers.KnownRange.class).index());
     }
 
     /// Waits for further changes, up to the given time.
@@ -42,7 +56,7 @@ final class ChangeStream {
     Page next(int waitSeconds) throws IOException, InterruptedException {
         JsonNode told = ApiClient.parse(
                 connection.patiently(question + since + "&wait=" + Math.min(waitSeconds, WAIT_SECONDS)));
-        since = told.path("index").asString();
-        return new Page(since, told.path("changes").valueStream().toList());
+        since = Long.toString(RecordJson.read(told, Answers.KnownRange.class).index());
+        return new Page(since, Received.in(told));
     }
 }

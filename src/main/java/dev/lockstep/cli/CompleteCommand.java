@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.history.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /// Answers the Tab key for the scripts of [CompletionCommand].
 @Command(name = "complete", hidden = true, description = "Print the words that may replace the last one, one a line.")
@@ -131,18 +131,16 @@ final class CompleteCommand implements Callable<Integer> {
         String top = MeantPath.find(directory, Path.of(""), client);
         // The names are in order, so those before the typed letters need not be read.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));
-        JsonNode listing = ApiClient.parse(client.get(
-                "/v1/list/" + PathArgument.encode(top) + "?consistency=local&limit=" + NAMES_MAX + "&deleted="
-                        + withDeleted + (after.matches("\\.{0,2}") ? "" : "&after=" + PathArgument.encode(after))));
+        Listing listing = client.get("/v1/list/" + PathArgument.encode(top) + "?consistency=local&limit=" + NAMES_MAX
+                        + "&deleted=" + withDeleted
+                        + (after.matches("\\.{0,2}") ? "" : "&after=" + PathArgument.encode(after)))
+                .as(Listing.class);
         List<String> names = new ArrayList<>();
-        for (JsonNode entry : listing.path("entries")) {
-            names.add(entry.path("name").asString()
-                    + (entry.path("type").asString().equals("directory") ? "/" : ""));
+        for (Listing.ListedEntry entry : listing.entries()) {
+            names.add(entry.name() + (entry.type().equals("directory") ? "/" : ""));
         }
-        for (JsonNode deleted : listing.path("deleted")) {
-            names.add(deleted.asString()
-                    .substring(top.isEmpty() ? 0 : top.length() + 1)
-                    .replaceFirst("/.*", "/"));
+        for (String deleted : listing.deleted()) {
+            names.add(deleted.substring(top.isEmpty() ? 0 : top.length() + 1).replaceFirst("/.*", "/"));
         }
         return names.stream().map(name -> directory + name).toList();
     }

@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
+import dev.lockstep.history.Conflict;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -19,7 +22,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "conflicts", description = "List the conflict copies.", subcommands = ConflictsCommand.Settle.class)
 final class ConflictsCommand implements Callable<Integer> {
@@ -36,15 +38,10 @@ final class ConflictsCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer answer = client.get(ALL);
-            if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
-                return ApiOptions.refused(answer.statusCode(), answer.body());
-            }
             if (isJson) {
-                System.out.println(answer.body());
+                System.out.println(answer.text());
             } else {
-                ApiClient.parse(answer)
-                        .path("conflicts")
-                        .forEach(one -> System.out.println(one.path("copy").asString()));
+                answer.as(Answers.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
             }
             return ExitCode.OK;
         });
@@ -91,9 +88,9 @@ final class ConflictsCommand implements Callable<Integer> {
         private int settle(ApiClient client) throws IOException, InterruptedException {
             String top = path == null ? "" : MeantPath.find(path, Path.of(""), client);
             client.requireKnown(node);
-            List<JsonNode> open = chosen(top, client);
+            List<Conflict> open = chosen(top, client);
             if (isTrial) {
-                open.forEach(one -> System.out.println(one.path("copy").asString()));
+                open.forEach(one -> System.out.println(one.copy()));
                 return ExitCode.OK;
             }
             int settled = 0;
@@ -108,20 +105,16 @@ final class ConflictsCommand implements Callable<Integer> {
             return refusals.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         }
 
-        private List<JsonNode> chosen(String top, ApiClient client) throws IOException {
-            return ApiClient.parse(client.get(ALL))
-                    .path("conflicts")
-                    .valueStream()
-                    .filter(one ->
-                            node == null || node.equals(one.path("copyNode").asString("")))
+        private List<Conflict> chosen(String top, ApiClient client) throws IOException {
+            return client.get(ALL).as(Answers.Copies.class).conflicts().stream()
+                    .filter(one -> node == null || node.equals(one.copyNode()))
                     .filter(one -> top.isEmpty()
-                            || Stream.of("file", "copy")
-                                    .anyMatch(side -> (one.path(side).asString() + "/").startsWith(top + "/")))
+                            || Stream.of(one.file(), one.copy()).anyMatch(side -> (side + "/").startsWith(top + "/")))
                     .toList();
         }
 
         /// @return a line for each conflict that stays
-        private List<String> round(List<JsonNode> conflicts, ApiClient client)
+        private List<String> round(List<Conflict> conflicts, ApiClient client)
                 throws IOException, InterruptedException {
             List<Callable<Optional<String>>> calls = new ArrayList<>();
             AtomicInteger done = new AtomicInteger();
@@ -142,13 +135,14 @@ final class ConflictsCommand implements Callable<Integer> {
             }
         }
 
-        private Optional<String> refusal(JsonNode conflict, ApiClient client) throws IOException {
-            String body = conflict.deepCopy().asObject().put("keep", keep).toString();
-            ApiClient.Answer answer = client.post("/v1/conflicts/settle", body, TIMEOUT);
+        private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
+            Orders.Settle order =
+                    new Orders.Settle(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
+            ApiClient.Answer answer = client.post("/v1/conflicts/settle", order, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()
-                    : Optional.of(conflict.path("copy").asString() + " stays: "
-                            + new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
+                    : Optional.of(
+                            conflict.copy() + " stays: " + answer.refusal().getMessage());
         }
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -87,8 +88,7 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private void printReady(LocalNodes cluster, double seconds) throws IOException, InterruptedException {
-        String leader =
-                ApiClient.parse(cluster.api(1).get("/v1/status")).path("leader").asString("none");
+        String leader = Objects.requireNonNullElse(cluster.api(1).status().leader(), "none");
         System.out.printf(Locale.ROOT, "ready after %.1f s%n%n", seconds);
         for (int i = 1; i <= nodes; i++) {
             System.out.printf(

@@ -1,10 +1,10 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.model.LostStore;
+import dev.lockstep.overview.ClusterView;
 import dev.lockstep.state.StartRefused;
 import java.util.ArrayList;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
 
 /// Exit statuses of all commands.
 final class ExitCode {
@@ -33,12 +33,10 @@ final class ExitCode {
         return isLasting ? NEEDS_SOMEBODY : FAILED;
     }
 
-    /// @param cluster the state of the cluster, as the API returns it
-    static int of(JsonNode cluster) {
+    static int of(ClusterView cluster) {
         // The tone of a member also counts failing hooks.
-        List<String> tones =
-                new ArrayList<>(List.of(cluster.path("verdict").path("tone").asString()));
-        cluster.path("nodes").forEach(node -> tones.add(node.path("tone").asString()));
+        List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
+        cluster.nodes().forEach(node -> tones.add(node.tone()));
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;
     }
 

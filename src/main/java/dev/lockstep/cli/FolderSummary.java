@@ -1,9 +1,9 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /// The state of one folder of this server, in one line.
 ///
@@ -14,8 +14,7 @@ record FolderSummary(Path folder, String state, int code, String text) {
     static FolderSummary of(Path config) {
         Path folder = Folders.name(config);
         try {
-            JsonNode cluster =
-                    ApiClient.parse(ApiClient.connect(null, null, config).get("/v1/cluster"));
+            ClusterView cluster = ApiClient.connect(null, null, config).cluster();
             return new FolderSummary(folder, "running", ExitCode.of(cluster), text(cluster));
         } catch (ApiClient.Unreachable silent) {
             String state = new FolderSwitch(config).isOff() ? "stopped" : "down";
@@ -26,13 +25,11 @@ record FolderSummary(Path folder, String state, int code, String text) {
     }
 
     /// A failing hook is shown at its server alone, not in the verdict.
-    private static String text(JsonNode cluster) {
-        return cluster.path("verdict").path("title").asString()
-                + cluster.path("nodes")
-                        .valueStream()
-                        .filter(node -> node.path("tone").asString().equals("later"))
-                        .map(node -> " " + node.path("node").asString() + ": "
-                                + node.path("why").asString() + ".")
+    private static String text(ClusterView cluster) {
+        return cluster.verdict().title()
+                + cluster.nodes().stream()
+                        .filter(node -> node.tone().equals("later"))
+                        .map(node -> " " + node.node() + ": " + node.why() + ".")
                         .collect(Collectors.joining());
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,13 +26,12 @@ final class ForgetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        String body =
-                "{\"timeoutMillis\": " + Duration.ofSeconds(timeoutSeconds).toMillis() + "}";
-        return api.run(client -> ApiOptions.order(
-                client,
-                "/v1/forget/" + PathArgument.parse(path, client).uri(),
-                body,
-                Duration.ofSeconds(timeoutSeconds + 5L),
-                "not replicated any more"));
+        Duration timeout = Duration.ofSeconds(timeoutSeconds);
+        return api.run(client -> {
+            String uri = "/v1/forget/" + PathArgument.parse(path, client).uri();
+            return ApiOptions.print(
+                    client.post(uri, new Orders.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
+                    "not replicated any more");
+        });
     }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.node.NodeStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ final class HookRunner {
     private final ApiClient.Connection connection;
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
-    private final List<JsonNode> changes = new ArrayList<>();
+    private final List<ChangeStream.Received> changes = new ArrayList<>();
     private boolean isAll;
     private Instant lastEnded = Instant.EPOCH;
     private volatile HookState state = new HookState("0", null, null, null);
@@ -106,14 +108,11 @@ final class HookRunner {
 
     /// The current log index. The folder has all changes up to it, except for files that a program keeps open.
     private String now() throws IOException, InterruptedException {
-        String index = ask("/v1/changes").path("index").asString();
+        String index = Long.toString(
+                connection.patiently("/v1/changes").as(Answers.KnownRange.class).index());
         // It does not matter whether the time runs out.
         var _ = connection.patiently("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
         return index;
-    }
-
-    private JsonNode ask(String resource) throws IOException, InterruptedException {
-        return ApiClient.parse(connection.patiently(resource));
     }
 
     /// Waits for the first change, then until a pause follows.
@@ -138,7 +137,7 @@ final class HookRunner {
         return page.index();
     }
 
-    private void add(List<JsonNode> more) {
+    private void add(List<ChangeStream.Received> more) {
         if (changes.size() + more.size() > CHANGES_MAX) {
             isAll = true;
             changes.clear();
@@ -155,10 +154,10 @@ final class HookRunner {
     }
 
     private boolean runOnce(String index) throws IOException, InterruptedException {
-        JsonNode node = ask("/v1/status");
-        pauseIfOwn(node.path("node").asString());
+        NodeStatus status = connection.patiently("/v1/status").as(NodeStatus.class);
+        pauseIfOwn(status.node());
         Instant begun = Instant.now();
-        HookCommand.Ending result = result(Path.of(node.path("folder").asString()), index);
+        HookCommand.Ending result = result(Path.of(status.folder()), index);
         lastEnded = Instant.now();
         // The other lines of its output are in the log already.
         System.out.println(
@@ -177,7 +176,9 @@ final class HookRunner {
 
     private HookCommand.Ending result(Path folder, String index) throws InterruptedException {
         try {
-            return new HookCommand().run(hook, folder, index, changes, isAll);
+            List<JsonNode> lines =
+                    changes.stream().map(ChangeStream.Received::json).toList();
+            return new HookCommand().run(hook, folder, index, lines, isAll);
         } catch (IOException impossible) {
             return new HookCommand.Ending(false, "failed: " + impossible.getMessage());
         }
@@ -189,8 +190,8 @@ final class HookRunner {
         boolean isOwn = last != null
                 && !changes.isEmpty()
                 && changes.stream()
-                        .allMatch(change -> change.path("node").asString().equals(node)
-                                && isWithin(change.path("time").asString(""), last.time()));
+                        .map(ChangeStream.Received::line)
+                        .allMatch(change -> change.node().equals(node) && isWithin(change.time(), last.time()));
         Instant minuteAgo = Instant.now().minusSeconds(60);
         ownRuns.removeIf(run -> run.isBefore(minuteAgo));
         if (!isOwn) {
@@ -208,8 +209,8 @@ final class HookRunner {
     }
 
     /// Whether the time is within the last run or the second after it.
-    private boolean isWithin(String time, Instant begun) {
-        return !time.isEmpty()
+    private boolean isWithin(@Nullable String time, Instant begun) {
+        return time != null
                 && Instant.parse(time).isAfter(begun)
                 && Instant.parse(time).isBefore(lastEnded.plusSeconds(1));
     }

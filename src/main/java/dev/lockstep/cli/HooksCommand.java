@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.node.NodeStatus;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Places;
 import dev.lockstep.state.ServiceNotifier;
@@ -7,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -208,8 +209,7 @@ final class HooksCommand implements Callable<Integer> {
     /// Refuses a file in the folder: users who can write to the folder must not be able to run commands by it.
     private void requireNotReplicated(ApiClient.Connection node)
             throws IOException, InvalidConfiguration, InterruptedException {
-        Path folder = Path.of(
-                ApiClient.parse(node.patiently("/v1/status")).path("folder").asString());
+        Path folder = Path.of(node.patiently("/v1/status").as(NodeStatus.class).folder());
         if (file.toRealPath().startsWith(folder.toRealPath())) {
             throw replicated();
         }
@@ -221,16 +221,12 @@ final class HooksCommand implements Callable<Integer> {
 
     /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.
     private static void report(ApiClient.Connection node, List<HookRunner> runners) throws InterruptedException {
-        var body = JsonMapper.shared().createObjectNode();
-        var failing = body.putArray("failing");
-        for (HookRunner runner : runners) {
-            Instant since = runner.state().failed();
-            if (since != null) {
-                failing.add(runner.hook().name());
-            }
-        }
+        List<String> failing = runners.stream()
+                .filter(runner -> runner.state().failed() != null)
+                .map(runner -> runner.hook().name())
+                .toList();
         try {
-            node.open().post("/v1/hooks", body.toString(), REPORT_MAX);
+            node.open().post("/v1/hooks", new Orders.HookReport(failing), REPORT_MAX);
         } catch (IOException silent) {
             // Ignored: the next report follows soon.
         }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.node.IgnoreCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +10,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "ignored",
@@ -37,34 +37,32 @@ final class IgnoredCommand implements Callable<Integer> {
             boolean isAll = true;
             Set<String> problems = new LinkedHashSet<>();
             for (String path : paths) {
-                ApiClient.Answer response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
+                var response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
                         + (path.endsWith("/") ? "?type=directory" : ""));
-                JsonNode answer = ApiClient.parse(response);
-                System.out.println(isJson ? response.body() : text(answer) + generated(answer));
-                isAll &= answer.path("ignored").asBoolean();
-                answer.path("problems").forEach(problem -> problems.add(problem.asString()));
+                IgnoreCheck.Answer answer = response.as(IgnoreCheck.Answer.class);
+                System.out.println(isJson ? response.text() : text(answer) + generated(answer));
+                isAll &= answer.ignored();
+                problems.addAll(answer.problems());
             }
             problems.forEach(problem -> System.err.println("lockstep: " + FILE + ": " + problem));
             return isAll ? ExitCode.OK : ExitCode.FAILED;
         });
     }
 
-    private static String generated(JsonNode answer) {
-        return answer.hasNonNull("generated") && !answer.path("ignored").asBoolean()
-                ? "; generated, so the first version wins ("
-                        + answer.path("generated").asString() + ")"
+    private static String generated(IgnoreCheck.Answer answer) {
+        return answer.generated() != null && !answer.ignored()
+                ? "; generated, so the first version wins (" + answer.generated() + ")"
                 : "";
     }
 
-    private static String text(JsonNode answer) {
-        String path = answer.path("path").asString();
-        if (answer.path("line").isNull()) {
+    private static String text(IgnoreCheck.Answer answer) {
+        String path = answer.path();
+        if (answer.rule() == null) {
             return path + ": not ignored";
         }
-        String rule =
-                FILE + ":" + answer.path("line") + ": " + answer.path("rule").asString();
-        boolean isExcepted = answer.path("rule").asString().startsWith("!");
-        if (answer.path("ignored").asBoolean() || isExcepted) {
+        String rule = FILE + ":" + answer.line() + ": " + answer.rule();
+        boolean isExcepted = answer.rule().startsWith("!");
+        if (answer.ignored() || isExcepted) {
             return path + ": " + (isExcepted ? "not " : "") + "ignored by " + rule;
         }
         return path + ": replicated since before " + rule + "; to end that: lockstep forget " + path;

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,6 +15,6 @@ final class InviteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return api.order("/v1/members/invite", "{}", Duration.ofSeconds(60), "");
+        return api.order("/v1/members/invite", new Orders.Empty(), Duration.ofSeconds(60), "");
     }
 }

@@ -1,9 +1,11 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,16 +68,15 @@ final class JournalCommand implements Callable<Integer> {
             List<Row> rows = new ArrayList<>();
             String before = "";
             while (true) {
-                ApiClient.Answer answer = client.get(uri + before);
-                JsonNode changes = ApiClient.parse(answer).path("changes");
-                for (JsonNode change : changes) {
+                List<ChangeStream.Received> changes =
+                        ChangeStream.Received.in(ApiClient.parse(client.get(uri + before)));
+                for (ChangeStream.Received change : changes) {
                     add(rows, change);
                 }
                 if (changes.isEmpty() || rows.size() > count) {
                     break;
                 }
-                before = "&before="
-                        + changes.get(changes.size() - 1).path("index").asString();
+                before = "&before=" + changes.getLast().line().index();
             }
             print(rows.subList(0, Math.clamp(count, 0, rows.size())));
             return ExitCode.OK;
@@ -85,18 +86,18 @@ final class JournalCommand implements Callable<Integer> {
     private void print(List<Row> rows) {
         if (isJson || !Screen.OUT.isTerminal()) {
             rows.forEach(row ->
-                    System.out.println(isJson ? row.change.toString() : WatchCommand.text(row.change) + row.more()));
+                    System.out.println(isJson ? row.json.toString() : WatchCommand.text(row.change) + row.more()));
             return;
         }
         Table table = new Table(0, 1);
         for (Row row : rows) {
-            JsonNode change = row.change;
-            String kind = change.path("what").asString();
+            Answers.ChangeLine change = row.change;
+            String kind = change.what();
             table.add(
-                    new Table.Cell(change.path("index").asString(), Screen.Colour.FAINT),
-                    Moment.shown(change.path("time")),
-                    change.path("node").asString(),
-                    change.path("who").asString(""),
+                    new Table.Cell(Long.toString(change.index()), Screen.Colour.FAINT),
+                    Moment.shown(change.time()),
+                    change.node(),
+                    Objects.toString(change.who(), ""),
                     new Table.Cell(kind, Screen.Colour.ofChange(kind)),
                     WatchCommand.paths(change) + row.more());
         }
@@ -104,7 +105,7 @@ final class JournalCommand implements Callable<Integer> {
     }
 
     /// Joins the deletion of a directory with those of its entries. Of one commit, they may come before it.
-    private void add(List<Row> rows, JsonNode change) {
+    private void add(List<Row> rows, ChangeStream.Received change) {
         Row row = new Row(change);
         if (!isJson) {
             for (Row newer : rows.subList(Math.max(0, rows.size() - JOINED_MAX), rows.size())) {
@@ -121,43 +122,41 @@ final class JournalCommand implements Callable<Integer> {
     private static final class Row {
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
-        private final JsonNode change;
-        private JsonNode first;
+        private final JsonNode json;
+        private final Answers.ChangeLine change;
+        private Answers.ChangeLine first;
         private int files;
 
-        private Row(JsonNode change) {
-            this.change = change;
+        private Row(ChangeStream.Received received) {
+            this.json = received.json();
+            this.change = received.line();
             this.first = change;
         }
 
         private boolean takes(Row other) {
             boolean isInside = isDeletion(change)
                     && isDeletion(other.change)
-                    && other.change.path("node").equals(change.path("node"))
-                    && other.change
-                            .path("path")
-                            .asString()
-                            .startsWith(change.path("path").asString() + "/")
+                    && other.change.node().equals(change.node())
+                    && other.change.path().startsWith(change.path() + "/")
                     && isSoonAfter(other.change, first);
             if (isInside) {
                 first = other.first;
-                files += other.files + (other.change.path("type").asString().equals("directory") ? 0 : 1);
+                files += other.files + (other.change.type().equals("directory") ? 0 : 1);
             }
             return isInside;
         }
 
-        private static boolean isDeletion(JsonNode change) {
-            return change.path("what").asString().equals("deleted");
+        private static boolean isDeletion(Answers.ChangeLine change) {
+            return change.what().equals("deleted");
         }
 
-        private static boolean isSoonAfter(JsonNode older, JsonNode newer) {
-            return !older.path("time").isNull()
-                    && !newer.path("time").isNull()
-                    && Duration.between(time(older), time(newer)).abs().compareTo(PAUSE_MAX) <= 0;
-        }
-
-        private static Instant time(JsonNode change) {
-            return Instant.parse(change.path("time").asString());
+        private static boolean isSoonAfter(Answers.ChangeLine older, Answers.ChangeLine newer) {
+            return older.time() != null
+                    && newer.time() != null
+                    && Duration.between(Instant.parse(older.time()), Instant.parse(newer.time()))
+                                    .abs()
+                                    .compareTo(PAUSE_MAX)
+                            <= 0;
         }
 
         private String more() {

@@ -1,17 +1,21 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.RecordJson;
+import dev.lockstep.cluster.LineTrial;
 import java.util.Locale;
-import tools.jackson.databind.JsonNode;
+import java.util.Objects;
 /// Turns the measurements of the lines into findings of `lockstep doctor`.
+import tools.jackson.databind.JsonNode;
 
 final class LineCheck {
     private LineCheck() {}
 
     /// A member that does not answer at all is reported by the cluster's status.
     static void run(JsonNode lines, Findings findings) {
-        for (JsonNode line : lines) {
-            String name = "the line to " + line.path("node").asString();
-            switch (line.path("passes").asString()) {
+        for (JsonNode one : lines) {
+            LineTrial line = RecordJson.read(one, LineTrial.class);
+            String name = "the line to " + line.node();
+            switch (line.passes()) {
                 case "small" ->
                     findings.problem(
                             name + " carries small packets and loses large ones",
@@ -22,12 +26,12 @@ final class LineCheck {
         }
     }
 
-    private static String figures(JsonNode line) {
+    private static String figures(LineTrial line) {
         String roundTrip = String.format(
-                Locale.ROOT, "%.1f ms round trip", line.path("roundTripMicros").asLong() / 1000.0);
-        return line.path("sendRate").isNull()
+                Locale.ROOT, "%.1f ms round trip", Objects.requireNonNullElse(line.roundTripMicros(), 0L) / 1000.0);
+        return line.sendRate() == null || line.receiveRate() == null
                 ? roundTrip
-                : roundTrip + ", at least " + Table.rate(line.path("sendRate").asLong()) + " out and "
-                        + Table.rate(line.path("receiveRate").asLong()) + " in";
+                : roundTrip + ", at least " + Table.rate(line.sendRate()) + " out and " + Table.rate(line.receiveRate())
+                        + " in";
     }
 }

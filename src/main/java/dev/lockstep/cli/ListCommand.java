@@ -1,15 +1,16 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.history.Listing;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "ls", description = "List a directory as the cluster has agreed on it.")
 final class ListCommand implements Callable<Integer> {
@@ -47,68 +48,65 @@ final class ListCommand implements Callable<Integer> {
             for (String after = ""; ; ) {
                 ApiClient.Answer response = client.get(request + after);
                 if (response.statusCode() != 200) {
-                    return ApiOptions.unread(response.statusCode(), response.body());
+                    return ApiOptions.unread(response.refusal());
                 }
-                JsonNode listing = ApiClient.parse(response);
-                JsonNode entries = listing.path("entries");
-                boolean isLast = isJson || listing.path("isWhole").asBoolean(true) || entries.size() < PAGE;
+                Listing listing = response.as(Listing.class);
+                List<Listing.ListedEntry> entries = listing.entries();
+                boolean isLast = isJson || listing.isWhole() || entries.size() < PAGE;
                 System.out.println(
                         isJson
-                                ? response.body()
+                                ? response.text()
                                 : ((Screen.OUT.isTerminal() ? table(listing) : text(listing))
                                                 + (isLast ? deleted(listing) : ""))
                                         .stripTrailing());
                 if (isLast) {
                     return ExitCode.OK;
                 }
-                after = "&after="
-                        + URLEncoder.encode(entries.path(PAGE - 1).path("name").asString(), StandardCharsets.UTF_8);
+                after = "&after=" + URLEncoder.encode(entries.get(PAGE - 1).name(), StandardCharsets.UTF_8);
             }
         });
     }
 
-    private static String table(JsonNode listing) {
+    private static String table(Listing listing) {
         Table table = new Table(1);
-        for (JsonNode entry : listing.path("entries")) {
-            boolean isDirectory = entry.path("type").asString().equals("directory");
-            boolean isCopy = entry.path("isConflictCopy").asBoolean();
+        for (Listing.ListedEntry entry : listing.entries()) {
+            boolean isDirectory = entry.type().equals("directory");
+            boolean isCopy = entry.isConflictCopy();
             table.add(
-                    entry.path("mode").asString(),
-                    entry.path("size").isNull()
-                            ? "-"
-                            : Table.size(entry.path("size").asLong()),
-                    entry.path("revision").asString(),
-                    Moment.local(entry.path("modified")),
+                    entry.mode(),
+                    entry.size() == null ? "-" : Table.size(entry.size()),
+                    entry.revision(),
+                    Moment.local(entry.modified()),
                     new Table.Cell(
-                            entry.path("name").asString() + (isDirectory ? "/" : ""),
+                            entry.name() + (isDirectory ? "/" : ""),
                             isDirectory ? Screen.Colour.BLUE : isCopy ? Screen.Colour.YELLOW : Screen.Colour.NONE));
         }
         return table.toString();
     }
 
-    private static String text(JsonNode listing) {
+    private static String text(Listing listing) {
         StringBuilder text = new StringBuilder();
-        for (JsonNode entry : listing.path("entries")) {
-            boolean isDirectory = entry.path("type").asString().equals("directory");
+        for (Listing.ListedEntry entry : listing.entries()) {
+            boolean isDirectory = entry.type().equals("directory");
             text.append(String.format(
                     "%s %12s %-12s %-20s %s%s%s%n",
-                    entry.path("mode").asString(),
-                    isDirectory ? "-" : entry.path("size").asString(),
-                    entry.path("revision").asString(),
-                    Moment.whole(entry.path("modified"), ZoneId.systemDefault()),
-                    entry.path("name").asString(),
+                    entry.mode(),
+                    isDirectory ? "-" : entry.size(),
+                    entry.revision(),
+                    Moment.whole(entry.modified(), ZoneId.systemDefault()),
+                    entry.name(),
                     isDirectory ? "/" : "",
-                    entry.path("isConflictCopy").asBoolean() ? "  (conflict copy)" : ""));
+                    entry.isConflictCopy() ? "  (conflict copy)" : ""));
         }
         return text.toString();
     }
 
-    private static String deleted(JsonNode listing) {
+    private static String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
-        for (JsonNode deleted : listing.path("deleted")) {
-            text.append("deleted: ").append(deleted.asString()).append('\n');
+        for (String deleted : listing.deleted()) {
+            text.append("deleted: ").append(deleted).append('\n');
         }
-        if (!listing.path("isWhole").asBoolean(true)) {
+        if (!listing.isWhole()) {
             text.append("and more\n");
         }
         return text.toString();

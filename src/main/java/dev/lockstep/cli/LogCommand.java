@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.history.PathHistory;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "log", description = "Show the revisions of a file, newest first; also of a deleted one.")
 final class LogCommand implements Callable<Integer> {
@@ -33,87 +33,73 @@ final class LogCommand implements Callable<Integer> {
             String query = isLocal ? "?consistency=local" : "";
             ApiClient.Answer response = client.get("/v1/history/" + PathArgument.uri(path, client) + query);
             if (response.statusCode() != 200) {
-                return ApiOptions.unread(response.statusCode(), response.body());
+                return ApiOptions.unread(response.refusal());
             }
-            System.out.println(
-                    isJson
-                            ? response.body()
-                            : Screen.OUT.isTerminal()
-                                    ? table(ApiClient.parse(response))
-                                    : text(ApiClient.parse(response)));
+            PathHistory history = response.as(PathHistory.class);
+            System.out.println(isJson ? response.text() : Screen.OUT.isTerminal() ? table(history) : text(history));
             return ExitCode.OK;
         });
     }
 
-    private static String text(JsonNode history) {
+    private static String text(PathHistory history) {
         StringBuilder text = new StringBuilder(String.format(
                 "%-12s %-25s %-12s %-13s %12s  %s%n", "REVISION", "TIME", "NODE", "WHAT", "BYTES", "HELD BY"));
-        for (JsonNode line : history.path("revisions")) {
+        for (PathHistory.Line line : history.revisions()) {
             text.append(String.format(
                     "%-12s %-25s %-12s %-13s %12s  %s%n",
-                    line.path("revision").asString(),
-                    Moment.whole(line.path("time"), ZoneId.systemDefault()),
-                    line.path("node").asString(),
-                    line.path("what").asString(),
-                    line.path("type").isNull() ? "-" : line.path("size").asString(),
+                    line.revision(),
+                    Moment.whole(line.time(), ZoneId.systemDefault()),
+                    line.node(),
+                    line.what(),
+                    line.type() == null ? "-" : line.size(),
                     notes(line, holders -> String.join(",", holders))));
         }
         return (text + unreached(history)).stripTrailing();
     }
 
-    private static String table(JsonNode history) {
+    private static String table(PathHistory history) {
         Table table = new Table(4);
         table.addHead("REVISION", "TIME", "NODE", "WHAT", "SIZE", "COPIES");
-        for (JsonNode line : history.path("revisions")) {
-            String kind = line.path("what").asString();
+        for (PathHistory.Line line : history.revisions()) {
+            String kind = line.what();
             table.add(
-                    new Table.Cell(
-                            line.path("revision").asString(),
-                            line.path("current").asBoolean() ? Screen.Colour.BOLD : Screen.Colour.NONE),
-                    Moment.local(line.path("time")),
-                    line.path("node").asString(),
+                    new Table.Cell(line.revision(), line.current() ? Screen.Colour.BOLD : Screen.Colour.NONE),
+                    Moment.local(line.time()),
+                    line.node(),
                     new Table.Cell(kind, Screen.Colour.ofChange(kind)),
-                    line.path("type").isNull()
-                            ? "-"
-                            : Table.size(line.path("size").asLong()),
+                    line.type() == null ? "-" : Table.size(line.size()),
                     notes(line, holders -> Integer.toString(holders.size())));
         }
         return (table + unreached(history)).stripTrailing();
     }
 
-    private static String unreached(JsonNode history) {
-        List<String> unreached = texts(history.path("unreached"));
+    private static String unreached(PathHistory history) {
+        List<String> unreached = history.unreached();
         return unreached.isEmpty() ? "" : "not asked what they hold: " + String.join(", ", unreached);
     }
 
-    private static String notes(JsonNode line, Function<List<String>, String> shown) {
+    private static String notes(PathHistory.Line line, Function<List<String>, String> shown) {
         List<String> notes = new ArrayList<>();
-        if (line.path("gone").asBoolean()) {
+        if (line.gone()) {
             notes.add("gone");
-        } else if (!line.path("digest").isNull()) {
-            List<String> holders = texts(line.path("heldBy"));
+        } else if (line.digest() != null) {
+            List<String> holders = line.heldBy();
             notes.add(holders.isEmpty() ? "-" : shown.apply(holders));
         } else {
             notes.add("-");
         }
-        if (line.path("unfinished").asBoolean(false)) {
+        if (line.unfinished()) {
             notes.add("unfinished");
         }
-        if (!line.path("from").isNull()) {
-            notes.add("from " + line.path("from").asString());
+        if (line.from() != null) {
+            notes.add("from " + line.from());
         }
-        if (!line.path("target").isNull()) {
-            notes.add("-> " + line.path("target").asString());
+        if (line.target() != null) {
+            notes.add("-> " + line.target());
         }
-        if (line.path("current").asBoolean()) {
+        if (line.current()) {
             notes.add("(current)");
         }
         return String.join(" ", notes);
-    }
-
-    private static List<String> texts(JsonNode array) {
-        List<String> texts = new ArrayList<>();
-        array.forEach(each -> texts.add(each.asString()));
-        return texts;
     }
 }

@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.history.Listing;
+import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -69,19 +72,18 @@ final class MarkCommand implements Callable<Integer> {
 
     /// A log index with everything that is in the folder of the node.
     private static String now(ApiClient client) throws IOException {
-        ApiClient.Answer answer =
-                client.post("/v1/sync", "{\"timeoutMillis\":" + TIMEOUT.toMillis() + "}", TIMEOUT.plusSeconds(5));
+        ApiClient.Answer answer = client.post("/v1/sync", new Orders.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
         if (answer.statusCode() != 200) {
             throw new IOException("not everything in the folder is agreed yet: see lockstep sync");
         }
-        return ApiClient.parse(answer).path("index").asString();
+        return Long.toString(answer.as(SyncReport.class).index());
     }
 
     private String index(ApiClient client) throws IOException {
         ApiClient.Answer answer = client.get("/v1/list?at=" + Moment.of(at, client));
         if (answer.statusCode() != 200) {
-            throw new IOException(new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
+            throw new IOException(answer.refusal().getMessage());
         }
-        return ApiClient.parse(answer).path("index").asString();
+        return Long.toString(answer.as(Listing.class).index());
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.history.Listing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// Names of moments, in an ordinary file at the top of the folder. Each line has a name, a log index and the time at
 /// which it was written; people may edit it.
@@ -35,24 +35,24 @@ final class Marks {
         if (listed.statusCode() == 404) {
             return marks;
         }
-        String revision =
-                required(listed).path("entries").path(0).path("revision").asString();
-        ApiClient.Answer text = client.get("/v1/files/" + FILE + "?revision=" + revision);
-        if (text.statusCode() != 200) {
-            required(text);
-        }
+        String revision = required(listed).as(Listing.class).entries().stream()
+                .findFirst()
+                .map(Listing.ListedEntry::revision)
+                .orElse("");
+        String text = required(client.get("/v1/files/" + FILE + "?revision=" + revision))
+                .text();
         marks.revision = revision;
         // An editor may have put a byte order mark in front.
-        text.body().replaceFirst("^\ufeff", "").lines().forEach(marks.lines::add);
+        text.replaceFirst("^\ufeff", "").lines().forEach(marks.lines::add);
         return marks;
     }
 
-    private static JsonNode required(ApiClient.Answer answer) throws IOException {
+    private static ApiClient.Answer required(ApiClient.Answer answer) throws IOException {
         if (answer.statusCode() != 200) {
-            throw new IOException("the marks cannot be read: "
-                    + new ApiClient.Refused(answer.statusCode(), answer.body()).getMessage());
+            throw new IOException(
+                    "the marks cannot be read: " + answer.refusal().getMessage());
         }
-        return ApiClient.parse(answer);
+        return answer;
     }
 
     List<String> lines() {

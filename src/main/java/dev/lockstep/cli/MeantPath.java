@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cluster.FolderMarker;
+import dev.lockstep.node.NodeStatus;
 import dev.lockstep.state.Places;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// Resolves a typed path as other commands would: with the folder's path in front, or relative to the current
 /// directory in the folder. If the same path exists relative to the root of the folder, that one takes precedence,
@@ -43,15 +43,14 @@ final class MeantPath {
         if (top != null && (isElsewhere || isSame || (marked == null && top.isEmpty()))) {
             return top;
         }
-        JsonNode status = ApiClient.parse(client.get("/v1/status"));
-        Path folder = Path.of(status.path("folder").asString(""));
+        NodeStatus status = client.status();
+        Path folder = Path.of(status.folder());
         String inside = inside(here, marked, folder);
         if (inside == null) {
             if (top != null && !isFromHere) {
                 return top;
             }
-            throw new Outside(
-                    typed + " is not in the folder of " + status.path("node").asString("the node") + ", " + folder);
+            throw new Outside(typed + " is not in the folder of " + status.node() + ", " + folder);
         }
         if (top == null || isFromHere || inside.equals(top) || !isKnown(top, folder, client)) {
             return inside;
@@ -116,7 +115,7 @@ final class MeantPath {
         ApiClient.Answer history =
                 client.get("/v1/history/" + PathArgument.encode(path) + "?consistency=local&limit=1");
         if (history.statusCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
-            throw new ApiClient.Refused(history.statusCode(), history.body());
+            throw history.refusal();
         }
         return history.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
     }

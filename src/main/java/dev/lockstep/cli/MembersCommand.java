@@ -1,13 +1,15 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "members",
@@ -38,21 +40,20 @@ final class MembersCommand implements Callable<Integer> {
                 var _ = client.get("/v1/cluster");
             }
             ApiClient.Answer response = client.get("/v1/members");
-            JsonNode members = ApiClient.parse(response).path("members");
+            List<Answers.ListedMember> members =
+                    response.as(Answers.Roster.class).members();
             if (isJson) {
-                System.out.println(response.body());
+                System.out.println(response.text());
             } else {
-                for (JsonNode member : members) {
+                for (Answers.ListedMember member : members) {
                     System.out.printf(
                             "%-12s %-22s %-8s store %s%n",
-                            member.path("node").asString(),
-                            member.path("address").asString(),
-                            member.path("witness").asBoolean(false)
+                            member.node(),
+                            member.address(),
+                            member.witness()
                                     ? "witness"
-                                    : member.path("votes").asBoolean()
-                                            ? "votes"
-                                            : member.path("reader").asBoolean(false) ? "reads" : "learns",
-                            member.path("store").asString());
+                                    : member.votes() ? "votes" : member.reader() ? "reads" : "learns",
+                            member.store());
                 }
             }
             return ExitCode.OK;
@@ -96,7 +97,7 @@ final class MembersCommand implements Callable<Integer> {
         public Integer call() throws InterruptedException {
             return api.order(
                     "/v1/members/replace",
-                    body(node, isForced),
+                    new Orders.Dismiss(node, isForced),
                     CHANGE_TIMEOUT,
                     "the old store of " + node + " is out; start " + node
                             + " with its usual command and it joins again");
@@ -120,16 +121,16 @@ final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            String body = "{\"node\":\"" + Escape.json(node) + "\",\"address\":\"" + Escape.json(address) + "\"}";
-            return api.order("/v1/members/address", body, CHANGE_TIMEOUT, node + " is looked for at " + address);
+            return api.order(
+                    "/v1/members/address",
+                    new Orders.Readdress(node, address),
+                    CHANGE_TIMEOUT,
+                    node + " is looked for at " + address);
         }
     }
 
     static int remove(ApiClient client, String node, boolean isForced) throws IOException {
-        return ApiOptions.order(client, "/v1/members/remove", body(node, isForced), CHANGE_TIMEOUT, node + REMOVED);
-    }
-
-    private static String body(String node, boolean isForced) {
-        return "{\"node\":\"" + Escape.json(node) + "\",\"force\":" + isForced + "}";
+        ApiClient.Answer answer = client.post("/v1/members/remove", new Orders.Dismiss(node, isForced), CHANGE_TIMEOUT);
+        return ApiOptions.print(answer, node + REMOVED);
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.history.Listing;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 
 /// Finds the cluster's entries below a directory that this server lacks. The node would propose their deletion once it
 /// has accepted another disk there.
@@ -32,16 +32,16 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     /// @return paths of files, symlinks and empty directories
     List<String> below(String directory, List<Path> copies) throws IOException {
         List<String> missing = new ArrayList<>();
-        List<JsonNode> entries = list(directory);
-        for (JsonNode entry : entries) {
-            String name = entry.path("name").asString();
+        List<Listing.ListedEntry> entries = list(directory);
+        for (Listing.ListedEntry entry : entries) {
+            String name = entry.name();
             String path = directory + "/" + name;
             List<Path> here = copies.stream()
                     .filter(copy -> Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS))
                     .map(copy -> child(copy, name))
                     .filter(copy -> Files.exists(copy, LinkOption.NOFOLLOW_LINKS))
                     .toList();
-            List<String> inside = entry.path("type").asString().equals("directory") ? below(path, here) : List.of();
+            List<String> inside = entry.type().equals("directory") ? below(path, here) : List.of();
             missing.addAll(inside);
             if (here.isEmpty() && inside.isEmpty() && !isWaiting(path, entry)) {
                 missing.add(path);
@@ -51,9 +51,9 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     }
 
     /// The node lists a new directory, but not the entries that wait for it.
-    private boolean isWaiting(String path, JsonNode entry) {
+    private boolean isWaiting(String path, Listing.ListedEntry entry) {
         return waiting.contains(path)
-                || (Revision.parse(entry.path("revision").asString()).logIndex() > placedIndex
+                || (Revision.parse(entry.revision()).logIndex() > placedIndex
                         && waiting.stream().anyMatch(above -> path.startsWith(above + "/")));
     }
 
@@ -63,20 +63,20 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));
     }
 
-    private List<JsonNode> list(String directory) throws IOException {
-        List<JsonNode> all = new ArrayList<>();
+    private List<Listing.ListedEntry> list(String directory) throws IOException {
+        List<Listing.ListedEntry> all = new ArrayList<>();
         String request = "/v1/list/" + PathArgument.encode(directory) + "?consistency=local&limit=" + PAGE;
         for (String after = ""; ; ) {
             ApiClient.Answer answer = node.get(request + after);
             if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
                 return all;
             }
-            JsonNode listing = ApiClient.parse(answer);
-            listing.path("entries").forEach(all::add);
-            if (listing.path("entries").size() < PAGE) {
+            List<Listing.ListedEntry> page = answer.as(Listing.class).entries();
+            all.addAll(page);
+            if (page.size() < PAGE) {
                 return all;
             }
-            after = "&after=" + URLEncoder.encode(all.getLast().path("name").asString(), StandardCharsets.UTF_8);
+            after = "&after=" + URLEncoder.encode(all.getLast().name(), StandardCharsets.UTF_8);
         }
     }
 }

@@ -14,7 +14,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a log index or a time as people write it: `13:00`, `2h`, `yesterday`, `2026-12-21` or
 /// `2026-12-21T13:00`.
@@ -32,9 +32,9 @@ final class Moment {
     /// Formats a time of the API as one word that [#parse] reads.
     ///
     /// @return `-` for null
-    static String whole(JsonNode time, ZoneId zone) {
-        return time.isString()
-                ? Instant.parse(time.asString())
+    static String whole(@Nullable String time, ZoneId zone) {
+        return time != null
+                ? Instant.parse(time)
                         .truncatedTo(ChronoUnit.SECONDS)
                         .atZone(zone)
                         .format(DateTimeFormatter.ISO_OFFSET_DATE_TIME)
@@ -68,11 +68,11 @@ final class Moment {
     }
 
     /// Formats a time of the API for people: without the date if it is today.
-    static String shown(JsonNode time) {
-        if (time.isNull()) {
+    static String shown(@Nullable String time) {
+        if (time == null) {
             return "-";
         }
-        ZonedDateTime at = Instant.parse(time.asString()).atZone(HERE.getZone());
+        ZonedDateTime at = Instant.parse(time).atZone(HERE.getZone());
         return (at.toLocalDate().equals(LocalDate.now(HERE)) ? TIME : DATE_AND_TIME).format(at);
     }
 
@@ -81,8 +81,8 @@ final class Moment {
         return DATE_AND_TIME.format(time.atZone(HERE.getZone()));
     }
 
-    static String local(JsonNode time) {
-        return time.isString() ? local(Instant.parse(time.asString())) : "-";
+    static String local(@Nullable String time) {
+        return time != null ? local(Instant.parse(time)) : "-";
     }
 
     private static Instant time(String typed, Clock clock) {

@@ -1,14 +1,16 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "owners",
@@ -54,11 +56,7 @@ final class OwnersCommand implements Callable<Integer> {
     }
 
     private int show(ApiClient client) throws IOException {
-        ApiClient.Answer response = client.get("/v1/owners");
-        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-            return ApiOptions.refused(response.statusCode(), response.body());
-        }
-        String now = ApiClient.parse(response).path("owners").asString();
+        String now = client.get("/v1/owners").as(Answers.OwnerKind.class).owners();
         if (!kind.isEmpty() && !kind.equals(now)) {
             throw new IOException("this cluster replicates owners by number, and cannot return to names");
         }
@@ -69,19 +67,16 @@ final class OwnersCommand implements Callable<Integer> {
     private int agree(ApiClient client) throws IOException {
         ApiClient.Answer response = client.post(
                 "/v1/owners/numbers",
-                "{\"convert\":" + isConverting + "}",
+                new Orders.UseNumbers(isConverting),
                 isConverting ? CONVERT_TIMEOUT : AGREE_TIMEOUT);
         if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-            var _ = ApiOptions.refused(response.statusCode(), response.body());
-            return ExitCode.FAILED;
+            throw new IOException(response.refusal().getMessage());
         }
-        JsonNode answer = ApiClient.parse(response);
-        System.out.println((answer.path("changed").asBoolean() ? "changed" : "unchanged")
+        Answers.NumbersUsed answer = response.as(Answers.NumbersUsed.class);
+        System.out.println((answer.changed() ? "changed" : "unchanged")
                 + ": owners are replicated by number"
-                + (isConverting
-                        ? "; entries converted: " + answer.path("converted").asLong()
-                        : ""));
-        long left = answer.path("left").asLong(0);
+                + (isConverting ? "; entries converted: " + answer.converted() : ""));
+        long left = Objects.requireNonNullElse(answer.left(), 0L);
         if (left > 0) {
             System.err.println("lockstep: warning: entries not converted: " + left + ". They are being changed, or"
                     + " lack their owner here (see lockstep status): repeat the command, here or on another server");

@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -15,7 +17,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "publish",
@@ -52,16 +53,15 @@ final class PublishCommand implements Callable<Integer> {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong);
         }
         return api.run(client -> {
-            JsonNode status = ApiClient.parse(client.get("/v1/status"));
+            NodeStatus status = client.status();
             String path = MeantPath.find(paths[paths.length - 1].toString(), Path.of(""), client);
-            Path folder = Path.of(status.path("folder").asString());
+            Path folder = Path.of(status.folder());
             if (path.isEmpty()) {
                 System.err.println("lockstep: the folder itself cannot be a release; name a path in it");
                 return ExitCode.WRONG_USAGE;
             }
             if (!Files.isDirectory(folder)) {
-                System.err.println("lockstep: " + folder + " is not on this machine; publish on "
-                        + status.path("node").asString("the node"));
+                System.err.println("lockstep: " + folder + " is not on this machine; publish on " + status.node());
                 return ExitCode.FAILED;
             }
             try {
@@ -99,13 +99,11 @@ final class PublishCommand implements Callable<Integer> {
 
     /// Waits until the servers that answer show the release, and names the others.
     private static int follow(ApiClient client, String path) throws IOException {
-        ApiClient.Answer response = client.sync(ANSWER_MAX);
-        JsonNode report = ApiClient.parse(response);
-        for (JsonNode server : report.path("absent")) {
-            System.err.println(
-                    "lockstep: " + server.asString() + " does not answer, and follows when it has all files");
+        SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer, and follows when it has all files");
         }
-        if (response.statusCode() == 200) {
+        if (report.done()) {
             System.out.println("published on every server that answers");
             return ExitCode.OK;
         }

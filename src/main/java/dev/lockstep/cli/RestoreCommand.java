@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "restore",
@@ -60,29 +60,27 @@ final class RestoreCommand implements Callable<Integer> {
                     && asked.revision().isEmpty()
                     && ifMatch == null;
             return isPerhapsDirectory
-                    ? directory(client, path, asked.uri(), response)
-                    : ApiOptions.refused(response.statusCode(), response.body());
+                    ? directory(client, path, asked.uri(), response.refusal())
+                    : ApiOptions.refused(response.refusal());
         }
-        JsonNode answer = ApiClient.parse(response);
+        Answers.Restoration answer = response.as(Answers.Restoration.class);
         System.out.println(
                 isJson
-                        ? response.body()
-                        : answer.path("path").asString() + "@"
-                                + answer.path("restored").asString() + " is back as revision "
-                                + answer.path("revision").asString());
+                        ? response.text()
+                        : answer.path() + "@" + answer.restored() + " is back as revision " + answer.revision());
         return ExitCode.OK;
     }
 
     /// Restores everything that was in a deleted directory.
     ///
     /// @param refusal the response for a file
-    private int directory(ApiClient client, String path, String uri, ApiClient.Answer refusal) throws IOException {
-        RewindOrder order = new RewindOrder(client, uri, "deletion");
+    private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
+        RewindOrder order = new RewindOrder(client, uri, "deletion", "", false);
         ApiClient.Answer planned = order.plan();
-        if (planned.statusCode() != 200 || RewindText.isEmpty(ApiClient.parse(planned))) {
-            return ApiOptions.refused(refusal.statusCode(), refusal.body());
+        if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Answers.Preview.class))) {
+            return ApiOptions.refused(refusal);
         }
-        JsonNode plan = ApiClient.parse(planned);
+        Answers.Preview plan = planned.as(Answers.Preview.class);
         if (!isJson) {
             System.out.println(new RewindText(path, null).of(plan));
         }

@@ -1,12 +1,13 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "resume", description = "End the halt of deletions on a server where too many files are missing.")
 final class ResumeCommand implements Callable<Integer> {
@@ -31,17 +32,13 @@ final class ResumeCommand implements Callable<Integer> {
         }
         return api.runOnAll(nodes -> {
             for (ApiClient node : nodes) {
-                if (ApiClient.parse(node.get("/v1/status"))
-                        .path("deletionsHalted")
-                        .isString()) {
+                if (node.status().deletionsHalted() != null) {
                     return resume(node);
                 }
             }
-            for (JsonNode other :
-                    ApiClient.parse(nodes.getFirst().get("/v1/cluster")).path("nodes")) {
-                if (other.path("halted").asBoolean(false)) {
-                    NodeRun.tell("nothing is halted here: type this command on "
-                            + other.path("node").asString());
+            for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
+                if (other.halted()) {
+                    NodeRun.tell("nothing is halted here: type this command on " + other.node());
                     return ExitCode.FAILED;
                 }
             }
@@ -50,13 +47,8 @@ final class ResumeCommand implements Callable<Integer> {
     }
 
     private int resume(ApiClient node) throws IOException {
-        return isRestore
-                ? ApiOptions.order(
-                        node,
-                        "/v1/deletions/restore",
-                        "{}",
-                        TIMEOUT,
-                        "the missing files are placed again; lockstep status shows how far")
-                : ApiOptions.order(node, "/v1/deletions/resume", "{}", TIMEOUT, "deletions go on");
+        return ApiOptions.print(
+                node.post(isRestore ? "/v1/deletions/restore" : "/v1/deletions/resume", new Orders.Empty(), TIMEOUT),
+                isRestore ? "the missing files are placed again; lockstep status shows how far" : "deletions go on");
     }
 }

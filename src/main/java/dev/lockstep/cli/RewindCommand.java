@@ -1,7 +1,9 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
 import java.io.Console;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "rewind",
@@ -62,16 +63,14 @@ final class RewindCommand implements Callable<Integer> {
         }
         return api.run(client -> {
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            RewindOrder order = new RewindOrder(client, uri, Moment.of(moment, client)).with("keepNew", isKeepingNew);
-            if (node != null) {
-                client.requireKnown(node);
-                order.with("node", node);
-            }
+            RewindOrder order =
+                    new RewindOrder(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
+            client.requireKnown(node);
             ApiClient.Answer answer = order.plan();
-            JsonNode plan = ApiClient.parse(answer);
+            Answers.Preview plan = answer.as(Answers.Preview.class);
             boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
             if (!isJson || !isToDo) {
-                System.out.println(isJson ? answer.body() : new RewindText(path, node).of(plan));
+                System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
             }
             if (isToDo && !isAgreed && !isYes(terminal.orElseThrow().readLine("Go on? [y/N] "))) {
                 return ExitCode.FAILED;

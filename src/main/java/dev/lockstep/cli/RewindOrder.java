@@ -1,97 +1,75 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.api.Orders;
+import dev.lockstep.verify.PathProblem;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Asks a node to plan a rewind, then to make it as planned.
-final class RewindOrder {
+///
+/// @param path in the API's form
+/// @param to   a log index, a time in the API's form, or `deletion`
+/// @param node whose changes are undone; empty for all
+record RewindOrder(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
     private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration PLACING_MAX = Duration.ofSeconds(30);
     private static final int LEFT_SHOWN = 20;
 
-    private final ApiClient client;
-    private final String path;
-    private final Map<String, Object> wish = new LinkedHashMap<>();
-
-    /// @param path in the API's form
-    /// @param to a log index, a time in the API's form, or `deletion`
-    RewindOrder(ApiClient client, String path, String to) {
-        this.client = client;
-        this.path = path;
-        wish.put("to", to);
-    }
-
-    RewindOrder with(String name, Object value) {
-        wish.put(name, value);
-        return this;
-    }
-
-    private String body(boolean isPlan) {
-        wish.put("plan", isPlan);
-        return JsonMapper.shared().writeValueAsString(wish);
-    }
-
     ApiClient.Answer plan() throws IOException {
-        return client.post("/v1/rewind/" + path, body(true), PLAN_TIMEOUT);
+        return client.post("/v1/rewind/" + path, new Orders.Rewind(to, node, isKeepingNew, true, null), PLAN_TIMEOUT);
     }
 
     /// Makes the rewind as planned: later changes stay as they are, even if somebody has thought about it for long.
     ///
     /// @param shown the path for people; empty for the folder itself
-    int make(JsonNode plan, String shown, boolean isJson) throws IOException {
+    int make(Answers.Preview plan, String shown, boolean isJson) throws IOException {
         long begunNanos = System.nanoTime();
-        wish.put("now", plan.path("now").asLong());
-        ApiClient.OpenAnswer answer;
+        InputStream lines;
         try (ProgressLine _ = new ProgressLine(() -> "making the first changes")) {
-            answer = client.openPost("/v1/rewind/" + path, body(false));
+            lines = client.openPost("/v1/rewind/" + path, new Orders.Rewind(to, node, isKeepingNew, false, plan.now()));
+        } catch (ApiClient.Refused refused) {
+            return ApiOptions.refused(refused);
         }
-        String last = last(answer);
-        if (answer.statusCode() != 200) {
-            return ApiOptions.refused(answer.statusCode(), last);
-        }
-        JsonNode result = JsonMapper.shared().readTree(last);
-        if (result.has("undo")) {
+        String last = last(lines);
+        Answers.Rewound result = ApiClient.read(last, Answers.Rewound.class);
+        if (result.undo() != null) {
             // Whoever reads the files next expects them in the folder.
             var _ = client.sync(PLACING_MAX);
         }
         if (isJson) {
             System.out.println(last);
         }
-        if (!result.has("undo")) {
-            System.err.println(
-                    "lockstep: interrupted after " + result.path("done").asString("0") + " of "
-                            + result.path("of").asString("0") + " changes: "
-                            + result.path("error").asString("the node ended the connection")
-                            + "; the same command goes on from there");
+        if (result.undo() == null) {
+            System.err.println("lockstep: interrupted after " + result.done() + " of "
+                    + result.of() + " changes: "
+                    + Objects.toString(result.error(), "the node ended the connection")
+                    + "; the same command goes on from there");
             return ExitCode.NOT_IN_TIME;
         }
         if (!isJson) {
             long seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
-            int done = result.path("done").asInt();
+            int done = result.done();
             System.out.println(done + (done == 1 ? " change in " : " changes in ") + Math.max(1, seconds)
                     + " s. To undo this: lockstep rewind" + (shown.isEmpty() ? "" : " " + shown) + " --to "
-                    + result.path("undo").asString());
+                    + result.undo());
             showLeft(result);
         }
         return ExitCode.OK;
     }
 
     /// The last line that arrived.
-    private static String last(ApiClient.OpenAnswer answer) {
+    private static String last(InputStream answer) {
         AtomicReference<String> last = new AtomicReference<>("{}");
-        try (ProgressLine _ = new ProgressLine(() -> progress(last.get()));
-                BufferedReader lines =
-                        new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
+        try (ProgressLine _ = new ProgressLine(() -> progress(Objects.requireNonNull(last.get())));
+                BufferedReader lines = new BufferedReader(new InputStreamReader(answer, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 last.set(line);
             }
@@ -101,24 +79,23 @@ final class RewindOrder {
         return Objects.requireNonNull(last.get());
     }
 
-    private static String progress(@Nullable String line) {
-        JsonNode made = JsonMapper.shared().readTree(line);
-        return made.path("done").asString("0") + " of " + made.path("of").asString("all") + " changes are made";
+    private static String progress(String line) {
+        Answers.Rewound made = ApiClient.read(line, Answers.Rewound.class);
+        return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes are made";
     }
 
-    private static void showLeft(JsonNode result) {
-        int count = result.path("of").asInt() - result.path("done").asInt();
+    private static void showLeft(Answers.Rewound result) {
+        int count = result.of() - result.done();
         if (count > 0) {
             System.out.println(count + (count == 1 ? " stays" : " stay") + " as now:");
         }
         int shown = 0;
-        for (JsonNode left : result.path("left")) {
+        for (PathProblem left : Objects.requireNonNullElse(result.left(), List.<PathProblem>of())) {
             if (shown++ == LEFT_SHOWN) {
                 System.out.println("  and " + (count - LEFT_SHOWN) + " more");
                 return;
             }
-            System.out.println("  " + left.path("path").asString() + ": "
-                    + left.path("reason").asString());
+            System.out.println("  " + left.path() + ": " + left.reason());
         }
     }
 }

@@ -1,29 +1,32 @@
 package dev.lockstep.cli;
 
-import java.util.ArrayList;
+import dev.lockstep.api.Answers;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// Formats the plan of a rewind for people.
 ///
 /// @param path as it was typed; empty for the folder itself
 /// @param node whose changes are undone; null for all
 record RewindText(String path, @Nullable String node) {
+    @SuppressWarnings("ImmutableEnumChecker") // The functions are accessors of a record.
     private enum Section {
-        BACK("comes back", "come back", ""),
-        OLDER("gets older", "get older", ""),
-        MOVED("moves back", "move back", ""),
-        GONE("goes", "go", "created since; --keep-new keeps them"),
-        LOST("cannot", "cannot", "no server that answers has the old content"),
-        DISPUTED("stays", "stay", "changed since by another node");
+        BACK(Answers.Preview::back, "comes back", "come back", ""),
+        OLDER(Answers.Preview::older, "gets older", "get older", ""),
+        MOVED(Answers.Preview::moved, "moves back", "move back", ""),
+        GONE(Answers.Preview::gone, "goes", "go", "created since; --keep-new keeps them"),
+        LOST(Answers.Preview::lost, "cannot", "cannot", "no server that answers has the old content"),
+        DISPUTED(Answers.Preview::disputed, "stays", "stay", "changed since by another node");
 
+        private final ToIntFunction<Answers.Preview> files;
         private final String one;
         private final String many;
         private final String note;
 
-        Section(String one, String many, String note) {
+        Section(ToIntFunction<Answers.Preview> files, String one, String many, String note) {
+            this.files = files;
             this.one = one;
             this.many = many;
             this.note = note;
@@ -34,15 +37,15 @@ record RewindText(String path, @Nullable String node) {
         }
     }
 
-    static boolean isEmpty(JsonNode plan) {
+    static boolean isEmpty(Answers.Preview plan) {
         return List.of(Section.BACK, Section.OLDER, Section.MOVED, Section.GONE).stream()
-                .allMatch(part -> plan.path(part.key()).asInt() == 0
-                        && plan.path("directories").path(part.key()).asInt() == 0);
+                .allMatch(part ->
+                        part.files.applyAsInt(plan) == 0 && plan.directories().getOrDefault(part.key(), 0) == 0);
     }
 
-    String of(JsonNode plan) {
+    String of(Answers.Preview plan) {
         String where = path.isEmpty() ? "The folder" : path;
-        String moment = plan.path("at").asString() + moment(plan.path("last"));
+        String moment = plan.at() + moment(plan.last());
         StringBuilder text = new StringBuilder(
                 isEmpty(plan)
                         ? node == null
@@ -52,8 +55,8 @@ record RewindText(String path, @Nullable String node) {
                                 ? where + " as it was after " + moment + ":"
                                 : where + " without the changes of " + node + " since " + moment + ":");
         for (Section part : Section.values()) {
-            int files = plan.path(part.key()).asInt();
-            int directories = plan.path("directories").path(part.key()).asInt();
+            int files = part.files.applyAsInt(plan);
+            int directories = plan.directories().getOrDefault(part.key(), 0);
             if (files + directories > 0) {
                 text.append('\n').append(line(plan, part, files, directories));
             }
@@ -61,19 +64,16 @@ record RewindText(String path, @Nullable String node) {
         return text.toString();
     }
 
-    private static String moment(JsonNode last) {
-        return last.isNull()
+    private static String moment(Answers.@Nullable ChangeLine last) {
+        return last == null
                 ? ""
-                : " (" + Moment.shown(last.path("time")) + ", "
-                        + last.path("node").asString() + " " + last.path("what").asString() + " "
-                        + last.path("path").asString() + ")";
+                : " (" + Moment.shown(last.time()) + ", " + last.node() + " " + last.what() + " " + last.path() + ")";
     }
 
-    private static String line(JsonNode plan, Section part, int files, int directories) {
+    private static String line(Answers.Preview plan, Section part, int files, int directories) {
         int count = files > 0 ? files : directories;
         String noun = files > 0 ? (count == 1 ? "file " : "files ") : count == 1 ? "directory " : "directories ";
-        List<String> some = new ArrayList<>();
-        plan.path("some").path(part.key()).forEach(one -> some.add(one.asString()));
+        List<String> some = plan.some().getOrDefault(part.key(), List.of());
         String paths = String.join(", ", some) + (some.size() < count && !isWhole(some) ? ", ..." : "");
         return String.format(
                         "%6d %-18s  %s%s",

@@ -1,17 +1,19 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
 import dev.lockstep.cli.Screen.Colour;
+import dev.lockstep.history.NameSearch;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "search",
@@ -44,9 +46,8 @@ final class SearchCommand implements Callable<Integer> {
         return api.run(client -> {
             ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
                     + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
-            List<JsonNode> found =
-                    ApiClient.parse(answer).path("found").valueStream().toList();
-            System.out.print(isJson ? answer.body() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
+            List<NameSearch.Found> found = answer.as(Answers.Hits.class).found();
+            System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
             if (found.isEmpty() || found.size() > limit) {
                 NodeRun.tell(
                         found.isEmpty()
@@ -57,19 +58,17 @@ final class SearchCommand implements Callable<Integer> {
         });
     }
 
-    private static String text(List<JsonNode> found) {
+    private static String text(List<NameSearch.Found> found) {
         Table table = new Table(1);
-        for (JsonNode one : found) {
-            boolean isDirectory = one.path("type").asString().equals("directory");
-            long millis = one.path("time").asLong();
+        for (NameSearch.Found one : found) {
+            boolean isDirectory = one.type().equals("directory");
+            long millis = one.time();
             table.add(
                     millis == 0 ? "-" : Moment.local(Instant.ofEpochMilli(millis)),
-                    one.path("isDeleted").asBoolean()
+                    one.isDeleted()
                             ? new Table.Cell("deleted", Colour.RED)
-                            : isDirectory ? "-" : Table.size(one.path("size").asLong()),
-                    new Table.Cell(
-                            one.path("path").asString() + (isDirectory ? "/" : ""),
-                            isDirectory ? Colour.BLUE : Colour.NONE));
+                            : isDirectory ? "-" : Table.size(Objects.requireNonNullElse(one.size(), 0L)),
+                    new Table.Cell(one.path() + (isDirectory ? "/" : ""), isDirectory ? Colour.BLUE : Colour.NONE));
         }
         return table.toString();
     }

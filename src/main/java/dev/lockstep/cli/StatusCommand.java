@@ -1,7 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.RecordJson;
+import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +52,13 @@ final class StatusCommand implements Callable<Integer> {
         // First, because the node then asks the members for their builds.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
-        System.out.println(response.body());
-        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+        try {
+            System.out.println(response.text());
+        } catch (ApiClient.Refused refused) {
+            System.out.println(refused.body());
             return ExitCode.FAILED;
         }
-        return isCheck ? ExitCode.of(ApiClient.parse(cluster)) : ExitCode.OK;
+        return isCheck ? ExitCode.of(cluster.as(ClusterView.class)) : ExitCode.OK;
     }
 
     private int printText(List<ApiClient> clients) throws IOException {
@@ -78,6 +81,6 @@ final class StatusCommand implements Callable<Integer> {
         if (cluster == null || !failures.isEmpty()) {
             return ExitCode.FAILED;
         }
-        return isCheck ? ExitCode.of(cluster) : ExitCode.OK;
+        return isCheck ? ExitCode.of(RecordJson.read(cluster, ClusterView.class)) : ExitCode.OK;
     }
 }

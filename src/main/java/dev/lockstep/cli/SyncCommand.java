@@ -1,14 +1,17 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.verify.GatherReport;
+import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
 final class SyncCommand implements Callable<Integer> {
@@ -81,21 +84,17 @@ final class SyncCommand implements Callable<Integer> {
         for (Duration round = FIRST_ROUND; ; round = shorter(round.multipliedBy(2), ROUND_MAX)) {
             long begun = System.nanoTime();
             long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
-            ApiClient.Answer response = client.post(
-                    uri, "{\"scan\":" + isScan + ",\"timeoutMillis\":" + millis + "}", round.plus(ANSWER_MAX));
+            ApiClient.Answer response = client.post(uri, new Orders.Gather(isScan, millis), round.plus(ANSWER_MAX));
             if (response.statusCode() == 404) {
                 throw new IOException("the node runs an older build, which lacks --from-all: restart it with this one");
             }
-            JsonNode report = ApiClient.parse(response);
-            if (!report.has("done")) {
-                return ApiOptions.refused(response.statusCode(), response.body());
-            }
+            GatherReport report = response.as(GatherReport.class);
             // An early failure is one that waiting does not mend.
             boolean isEarly = Duration.ofNanos(System.nanoTime() - begun).toMillis() < millis;
-            if (response.statusCode() == 200 || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
+            if (report.done() || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
                 return gathered(response, report);
             }
-            report.path("unsettled").forEach(line -> System.err.println("lockstep: waiting: " + line.asString()));
+            report.unsettled().forEach(line -> System.err.println("lockstep: waiting: " + line));
         }
     }
 
@@ -103,54 +102,47 @@ final class SyncCommand implements Callable<Integer> {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private int gathered(ApiClient.Answer response, JsonNode report) {
+    private int gathered(ApiClient.Answer response, GatherReport report) throws IOException {
         if (isJson) {
-            System.out.println(response.body());
-        } else if (response.statusCode() == 200) {
-            System.out.println((path == null ? "the folder" : path) + " is here up to log index " + report.path("index")
+            System.out.println(response.text());
+        } else if (report.done()) {
+            System.out.println((path == null ? "the folder" : path) + " is here up to log index " + report.index()
                     + ", from every server that answers");
         }
-        for (JsonNode server : report.path("absent")) {
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer: what it has not sent yet is missing here");
+        }
+        for (String server : report.older()) {
             System.err.println(
-                    "lockstep: " + server.asString() + " does not answer: what it has not sent yet is missing here");
+                    "lockstep: " + server + " runs an older build, so the wait is for all changes in its folder");
         }
-        for (JsonNode server : report.path("older")) {
-            System.err.println("lockstep: " + server.asString()
-                    + " runs an older build, so the wait is for all changes in its folder");
-        }
-        return settled(response, report);
+        return settled(report.done(), report.unsettled());
     }
 
     private int commit(ApiClient client) throws IOException {
-        String body = "{\"all\":" + isEverywhere + ",\"up\":" + isUp + ",\"scan\":" + isScan + ",\"timeoutMillis\":"
-                + timeoutSeconds * 1000L + "}";
-        ApiClient.Answer response = client.post("/v1/sync", body, Duration.ofSeconds(2L * timeoutSeconds));
-        JsonNode report = ApiClient.parse(response);
-        if (report.has("error")) {
-            return ApiOptions.refused(response.statusCode(), response.body());
-        }
+        Orders.Sync order = new Orders.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
+        ApiClient.Answer response = client.post("/v1/sync", order, Duration.ofSeconds(2L * timeoutSeconds));
+        SyncReport report = response.as(SyncReport.class);
         if (isJson) {
-            System.out.println(response.body());
-        } else if (response.statusCode() == 200) {
+            System.out.println(response.text());
+        } else if (report.done()) {
             String where =
                     isEverywhere ? ", in every folder" : isUp ? ", in the folder of every server that answers" : "";
-            System.out.println("committed up to log index " + report.path("index") + where);
+            System.out.println("committed up to log index " + report.index() + where);
         }
-        for (JsonNode server : report.path("absent")) {
-            System.err.println("lockstep: " + server.asString() + " does not answer, and gets it when it is back");
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer, and gets it when it is back");
         }
-        for (JsonNode file : report.path("unplaced")) {
-            System.err.println("lockstep: " + file.path("node").asString() + " cannot write "
-                    + file.path("path").asString("a file") + ", and tries again: "
-                    + file.path("reason").asString());
+        for (SyncReport.Unplaced file : report.unplaced()) {
+            System.err.println("lockstep: " + file.node() + " cannot write "
+                    + (file.path().isEmpty() ? "a file" : file.path()) + ", and tries again: "
+                    + file.reason());
         }
-        return settled(response, report);
+        return settled(report.done(), report.unsettled());
     }
 
-    private static int settled(ApiClient.Answer response, JsonNode report) {
-        for (JsonNode line : report.path("unsettled")) {
-            System.err.println("lockstep: not settled: " + line.asString());
-        }
-        return response.statusCode() == 200 ? ExitCode.OK : ExitCode.NOT_IN_TIME;
+    private static int settled(boolean isDone, List<String> unsettled) {
+        unsettled.forEach(line -> System.err.println("lockstep: not settled: " + line));
+        return isDone ? ExitCode.OK : ExitCode.NOT_IN_TIME;
     }
 }

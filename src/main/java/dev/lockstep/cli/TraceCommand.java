@@ -1,15 +1,17 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
+import dev.lockstep.node.EditTrace;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "trace",
@@ -30,26 +32,26 @@ final class TraceCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
-            JsonNode stages = ApiClient.parse(response).path("stages");
+            List<EditTrace.TracedStage> stages =
+                    response.as(Answers.Stages.class).stages();
             if (stages.isEmpty()) {
                 System.err.println(
                         "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");
                 return ExitCode.NOT_FOUND;
             }
             if (isJson) {
-                System.out.println(response.body());
+                System.out.println(response.text());
                 return ExitCode.OK;
             }
             System.out.printf("%-14s %-12s %-8s %12s%n", "ENDED", "NODE", "STAGE", "TOOK");
-            for (JsonNode stage : stages) {
+            for (EditTrace.TracedStage stage : stages) {
                 System.out.printf(
                         Locale.ROOT,
                         "%-14s %-12s %-8s %9.1f ms%n",
-                        TIME.format(Instant.ofEpochMilli(stage.path("ended").asLong())
-                                .atZone(ZoneId.systemDefault())),
-                        stage.path("node").asString(),
-                        stage.path("stage").asString(),
-                        stage.path("tookMillis").asDouble());
+                        TIME.format(Instant.ofEpochMilli(stage.ended()).atZone(ZoneId.systemDefault())),
+                        stage.node(),
+                        stage.stage(),
+                        stage.tookMillis());
             }
             return ExitCode.OK;
         });

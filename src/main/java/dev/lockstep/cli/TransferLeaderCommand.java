@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,11 +29,12 @@ final class TransferLeaderCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         if (isUnpinned) {
-            return api.order("/v1/leader/unpin", "{}", Duration.ofSeconds(40), "the cluster chooses its leader");
+            return api.order(
+                    "/v1/leader/unpin", new Orders.Empty(), Duration.ofSeconds(40), "the cluster chooses its leader");
         }
         return api.order(
                 isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",
-                "{\"node\":\"" + Escape.json(node) + "\"}",
+                new Orders.Lead(node),
                 Duration.ofSeconds(40),
                 node + (isPinned ? " leads, and is pinned" : " leads"));
     }

@@ -1,15 +1,18 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.verify.DeepState;
+import dev.lockstep.verify.TreeState;
+import dev.lockstep.verify.VerifyReport;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
-import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "verify", description = "Compare the catalogs and folders of all nodes and list the differences.")
 final class VerifyCommand implements Callable<Integer> {
@@ -30,70 +33,61 @@ final class VerifyCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             System.err.println("lockstep: comparing all folders ...");
-            ApiClient.Answer response = isDeep ? deep(client) : client.post("/v1/verify", "{}", Duration.ofMinutes(2));
-            JsonNode report = ApiClient.parse(response);
-            System.out.println(isJson ? response.body() : text(report));
-            return report.path("same").asBoolean(false) ? ExitCode.OK : ExitCode.FAILED;
+            ApiClient.Answer response = isDeep
+                    ? deep(client)
+                    : client.post("/v1/verify", new Orders.Verify(false, false, null), Duration.ofMinutes(2));
+            VerifyReport report = response.as(VerifyReport.class);
+            System.out.println(isJson ? response.text() : text(report));
+            return report.same() ? ExitCode.OK : ExitCode.FAILED;
         });
     }
 
     /// Repeats the request until all nodes have read all contents.
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
-        String more = "";
-        while (true) {
-            String body = "{\"deep\":true," + more + "\"timeoutMillis\":" + STEP.toMillis() + "}";
-            ApiClient.Answer response = client.post("/v1/verify", body, Duration.ofMinutes(2));
+        for (boolean isContinued = false; ; isContinued = true) {
+            Orders.Verify order = new Orders.Verify(true, isContinued, STEP.toMillis());
+            ApiClient.Answer response = client.post("/v1/verify", order, Duration.ofMinutes(2));
             if (response.statusCode() != HttpURLConnection.HTTP_ACCEPTED) {
                 return response;
             }
-            System.err.println("lockstep: " + progress(ApiClient.parse(response)));
-            more = "\"continue\":true,";
+            System.err.println("lockstep: " + progress(response.as(VerifyReport.class)));
         }
     }
 
-    private static String progress(JsonNode report) {
+    private static String progress(VerifyReport report) {
         StringJoiner text = new StringJoiner("; ");
-        for (JsonNode one : report.path("deep")) {
+        for (DeepState one : report.deep()) {
             text.add(String.format(
                     "%s has read %s of %s files, %d MB",
-                    one.path("node").asString(),
-                    one.path("files"),
-                    one.path("filesTotal"),
-                    one.path("bytes").asLong() / 1_000_000));
+                    one.node(), one.files(), one.filesTotal(), one.bytes() / 1_000_000));
         }
         return text.toString();
     }
 
-    private static String text(JsonNode report) {
+    private static String text(VerifyReport report) {
         StringBuilder text = new StringBuilder();
-        for (JsonNode one : report.path("deep")) {
+        for (DeepState one : report.deep()) {
             text.append(String.format(
                     "%s: %s files read again, %s damaged%n",
-                    one.path("node").asString(),
-                    one.path("files"),
-                    one.path("damaged").size()));
-            for (String list : List.of("damaged", "unreadable")) {
-                for (JsonNode problem : one.path(list)) {
-                    text.append("  ").append(problem.path("path").asString()).append(' ');
-                    text.append(problem.path("reason").asString()).append('\n');
-                }
-            }
+                    one.node(), one.files(), one.damaged().size()));
+            Stream.concat(one.damaged().stream(), one.unreadable().stream())
+                    .forEach(problem -> text.append("  " + problem.path() + " " + problem.reason() + "\n"));
         }
-        for (JsonNode tree : report.path("trees")) {
+        for (TreeState tree : report.trees()) {
             text.append(String.format(
                     "%s: %s entries at log index %s, digest %.16s%n",
-                    tree.path("node").asString(),
-                    tree.path("entries"),
-                    tree.path("index"),
-                    tree.path("folderDigest").asString().substring(2)));
-            for (JsonNode difference : tree.path("differences")) {
-                text.append("  differs: ").append(difference.asString()).append('\n');
+                    tree.node(),
+                    tree.entries(),
+                    tree.index(),
+                    tree.folderDigest().replaceFirst("^..", "")));
+            for (String difference : tree.differences()) {
+                text.append("  differs: ").append(difference).append('\n');
             }
         }
-        for (JsonNode unreached : report.path("unreached")) {
-            text.append("not reached: ").append(unreached.asString()).append('\n');
+        for (String unreached : report.unreached()) {
+            text.append("not reached: ").append(unreached).append('\n');
         }
-        boolean isSame = report.path("same").asBoolean(false);
+        boolean isSame = report.same();
         return text + (isSame ? "all folders are the same" : "NOT the same");
     }
 }

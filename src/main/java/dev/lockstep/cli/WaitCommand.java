@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.verify.PathProblem;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "wait",
@@ -61,17 +61,16 @@ final class WaitCommand implements Callable<Integer> {
                     return ExitCode.OK;
                 }
                 if (answer.statusCode() != 504 || left == 0) {
-                    return ApiOptions.refused(answer.statusCode(), answer.body());
+                    return ApiOptions.refused(answer.refusal());
                 }
             }
         });
     }
 
     private static void list(ApiClient client) throws IOException {
-        for (JsonNode file : ApiClient.parse(client.get("/v1/status")).path("unplaceable")) {
-            System.err.println("lockstep: this server cannot write "
-                    + file.path("path").asString("a file") + ", and tries again: "
-                    + file.path("reason").asString());
+        for (PathProblem file : client.status().unplaceable()) {
+            System.err.println(
+                    "lockstep: this server cannot write " + file.path() + ", and tries again: " + file.reason());
         }
     }
 }

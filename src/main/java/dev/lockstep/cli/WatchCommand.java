@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Answers;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -8,7 +9,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "watch",
@@ -55,28 +55,28 @@ final class WatchCommand implements Callable<Integer> {
     /// Returns when the reader of the output has gone.
     private void follow(ChangeStream stream) throws IOException, InterruptedException {
         while (!System.out.checkError()) {
-            for (JsonNode change : stream.next(Integer.MAX_VALUE).changes()) {
-                System.out.println(isJson ? change.toString() : text(change));
+            for (ChangeStream.Received change : stream.next(Integer.MAX_VALUE).changes()) {
+                System.out.println(isJson ? change.json().toString() : text(change.line()));
             }
             System.out.flush();
         }
     }
 
-    static String text(JsonNode change) {
-        String kind = change.path("what").asString();
+    static String text(Answers.ChangeLine change) {
+        String kind = change.what();
         return String.format(
                 "%s  %-8s  %s  %s  %s%s",
-                change.path("index").asString(),
-                Moment.shown(change.path("time")),
-                change.path("node").asString(),
+                change.index(),
+                Moment.shown(change.time()),
+                change.node(),
                 Screen.OUT.paint(Screen.Colour.ofChange(kind), String.format("%-10s", kind)),
                 paths(change),
-                change.path("placed").asBoolean(true) ? "" : "  (not yet in this folder)");
+                change.placed() == null || change.placed() ? "" : "  (not yet in this folder)");
     }
 
-    static String paths(JsonNode change) {
-        String slash = change.path("type").asString().equals("directory") ? "/" : "";
-        String from = change.path("from").isNull() ? "" : change.path("from").asString() + slash + " -> ";
-        return from + change.path("path").asString() + slash;
+    static String paths(Answers.ChangeLine change) {
+        String slash = change.type().equals("directory") ? "/" : "";
+        String from = change.from() == null ? "" : change.from() + slash + " -> ";
+        return from + change.path() + slash;
     }
 }

@@ -99,7 +99,7 @@ class ArchitectureTest {
             Map.entry(
                     "overview", Set.of("model", "wire", "folder", "catalog", "consensus", "cluster", "verify", "node")),
             Map.entry("api", Set.of("model", "state", "node", "catalog", "cluster", "history", "verify", "overview")),
-            Map.entry("cli", Set.of("model", "api", "node", "state", "cluster")));
+            Map.entry("cli", Set.of("model", "api", "node", "state", "cluster", "history", "verify", "overview")));
 
     @Test
     void roomsImportOnlyWhatTheirArrowsAllow() {
@@ -117,6 +117,17 @@ class ArchitectureTest {
                     .forEach(target -> forbidden.add(type.getName() + " -> " + target));
         }
         assertThat(new TreeSet<>(forbidden)).isEmpty();
+    }
+
+    @Test
+    void commandsUseOnlyTheRecordsOfRoomsBehindTheApi() {
+        assertThat(written()
+                        .filter(type -> room(type).equals("cli"))
+                        .flatMap(type ->
+                                type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass))
+                        .filter(target -> isWritten(target) && !target.isRecord())
+                        .map(ArchitectureTest::room))
+                .doesNotContain("history", "verify", "overview");
     }
 
     @Test

@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,8 @@ final class BusyNodeTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final AtomicInteger errorsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private volatile String error = "{\"error\":\"" + REASON + "\"}";
+    /// Further fields of every answer that is no error.
+    private volatile String more = "";
 
     @TempDir
     private Path home;
@@ -40,7 +44,7 @@ final class BusyNodeTest {
         node.createContext("/healthz", exchange -> answer(exchange, 200, "ok"));
         node.createContext("/v1/", exchange -> {
             boolean isBusy = errorsLeft.getAndDecrement() > 0;
-            answer(exchange, isBusy ? 503 : 200, isBusy ? error : "{\"folder\":\"" + home + "\"}");
+            answer(exchange, isBusy ? 503 : 200, isBusy ? error : "{\"folder\":\"" + home + "\"" + more + "}");
         });
         node.start();
     }
@@ -104,6 +108,48 @@ final class BusyNodeTest {
     void commandFailsWithTheReasonOfTheNode(String command) {
         assertThat(run(command)).as(said()).isIn(ExitCode.FAILED, ExitCode.NOT_IN_TIME);
         assertThat(said()).contains(REASON).doesNotContain("Exception");
+    }
+
+    /// As from an older node, a newer one, or for a guest.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "members",
+                "conflicts",
+                "ls",
+                "log HOME/a",
+                "search a",
+                "trace a",
+                "ignored a",
+                "rewind --to 7 --yes",
+                "restore a",
+                "verify",
+                "sync",
+                "sync --from-all",
+                "access",
+                "owners numbers",
+                "invite"
+            })
+    void missingAndUnknownFieldsEndNoCommand(String command) {
+        errorsLeft.set(0);
+        more = Stream.of(
+                        "nodes",
+                        "members",
+                        "conflicts",
+                        "entries",
+                        "revisions",
+                        "found",
+                        "stages",
+                        "trees",
+                        "deep",
+                        "unplaced",
+                        "access",
+                        "newer")
+                .map(list -> ",\"" + list + "\":[{\"path\":null,\"newer\":{}}]")
+                .collect(Collectors.joining());
+
+        assertThat(run(command)).as(said()).isIn(ExitCode.OK, ExitCode.FAILED, ExitCode.NOT_IN_TIME);
+        assertThat(said()).doesNotContain("Exception", "Cannot invoke");
     }
 
     @Test

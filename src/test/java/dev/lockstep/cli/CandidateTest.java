@@ -75,7 +75,7 @@ final class CandidateTest {
     private String whoAnswers() throws IOException {
         List<Candidate> found = Candidate.announced(data);
         assertThat(found).hasSize(1);
-        return Objects.requireNonNull(found.getFirst().connect()).get("/").body();
+        return Objects.requireNonNull(found.getFirst().connect()).get("/").text();
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.lockstep.model.Address;
 import dev.lockstep.model.LostStore;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.overview.ClusterView;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.PortCheck;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Whether a service manager starts the node again.
 class ExitCodeTest {
@@ -101,9 +101,9 @@ class ExitCodeTest {
     @ParameterizedTest
     @CsvSource({"ok, ok, 0", "busy, off, 0", "later, off, 8", "ok, later, 8", "now, off, 9"})
     void stateOfTheClusterIsAnExitStatus(String verdict, String ofOneServer, int code) {
-        assertThat(ExitCode.of(JsonMapper.shared().readTree("""
+        assertThat(ExitCode.of(ApiClient.read("""
                 {"verdict": {"tone": "%s"}, "nodes": [{"tone": "ok"}, {"tone": "%s"}]}
-                """.formatted(verdict, ofOneServer))))
+                """.formatted(verdict, ofOneServer), ClusterView.class)))
                 .isEqualTo(code);
     }
 }

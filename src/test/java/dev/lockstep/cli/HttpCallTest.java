@@ -70,7 +70,7 @@ final class HttpCallTest {
     @Test
     void contentEndsWhereItsLengthSays() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nfourrest");
-        assertThat(client().get("/v1/status")).isEqualTo(new ApiClient.Answer(200, "four"));
+        assertThat(client().get("/v1/status").text()).isEqualTo("four");
         assertThat(request.get()).startsWith("GET /v1/status HTTP/1.1\r\nHost: localhost\r\n");
     }
 
@@ -78,14 +78,16 @@ final class HttpCallTest {
     void chunksAreJoined() throws Exception {
         CompletableFuture<String> request = answer(
                 "HTTP/1.1 404 Not Found\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nfour\r\nB;x=y\r\n and eleven\r\n0\r\n\r\n");
-        assertThat(client().get("/")).isEqualTo(new ApiClient.Answer(404, "four and eleven"));
+        assertThat(client().get("/").refusal())
+                .returns(404, ApiClient.Refused::statusCode)
+                .returns("four and eleven", ApiClient.Refused::body);
         assertThat(request.get()).startsWith("GET ");
     }
 
     @Test
     void contentWithoutLengthEndsWithTheConnection() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\n\r\nall of it");
-        assertThat(client().get("/")).isEqualTo(new ApiClient.Answer(200, "all of it"));
+        assertThat(client().get("/").text()).isEqualTo("all of it");
         assertThat(request.get()).startsWith("GET ");
     }
 

@@ -9,7 +9,6 @@ import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.json.JsonMapper;
 
 final class MomentTest {
     private static final Clock NOW = Clock.fixed(Instant.parse("2026-12-21T14:03:11Z"), ZoneId.of("Europe/Berlin"));
@@ -32,7 +31,7 @@ final class MomentTest {
 
     @Test
     void timeOfAListIsLocalAndCanBeTypedAgain() {
-        String shown = Moment.whole(JsonMapper.shared().readTree("\"2026-12-21T08:56:07.25Z\""), NOW.getZone());
+        String shown = Moment.whole("2026-12-21T08:56:07.25Z", NOW.getZone());
 
         assertThat(shown).isEqualTo("2026-12-21T09:56:07+01:00");
         assertThat(Moment.parse(shown, NOW)).isEqualTo("2026-12-21T08:56:07Z");

@@ -1,0 +1,109 @@
+package dev.lockstep.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.history.Listing;
+import dev.lockstep.history.PathHistory;
+import dev.lockstep.node.IgnoreCheck;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.ClusterView;
+import dev.lockstep.verify.GatherReport;
+import dev.lockstep.verify.SyncReport;
+import dev.lockstep.verify.VerifyReport;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+final class RecordJsonTest {
+    private static final JsonMapper JSON = JsonMapper.shared();
+
+    static Stream<Class<?>> records() {
+        return Stream.of(Orders.class.getClasses(), Answers.class.getClasses(), new Class<?>[] {
+                    NodeStatus.class,
+                    ClusterView.class,
+                    Listing.class,
+                    PathHistory.class,
+                    SyncReport.class,
+                    GatherReport.class,
+                    VerifyReport.class,
+                    IgnoreCheck.Answer.class
+                })
+                .flatMap(Arrays::stream);
+    }
+
+    /// Each list gets one item without fields, so that every nested record is read, too.
+    private static JsonNode filled(Class<? extends Record> type, JsonNode json) {
+        JsonNode written = JSON.valueToTree(RecordJson.read(json, type));
+        fill(written);
+        return written;
+    }
+
+    private static void fill(JsonNode json) {
+        if (json.isArray() && json.isEmpty()) {
+            json.asArray().addNull();
+        } else {
+            json.forEach(RecordJsonTest::fill);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("records")
+    void everyRecordIsReadFromAnAnswerWithoutItsFields(Class<? extends Record> type) {
+        JsonNode json = JSON.readTree("{\"ofANewerBuild\": [{}]}");
+        for (int depth = 0; depth < 3; depth++) {
+            json = filled(type, json);
+        }
+        Record value = RecordJson.read(json, type);
+
+        assertThat(RecordJson.read(JSON.valueToTree(value), type)).isEqualTo(value);
+    }
+
+    @Test
+    void missingFieldIsNullOnlyWhereTheRecordAllowsIt() {
+        NodeStatus older = RecordJson.read(JSON.readTree("{\"node\": \"web1\", \"pid\": 7}"), NodeStatus.class);
+
+        assertThat(older.node()).isEqualTo("web1");
+        assertThat(older.pid()).isEqualTo(7);
+        assertThat(older.deletionsHalted()).isNull();
+        assertThat(older.ownersUnset()).isEmpty();
+        assertThat(older.loosePlaces()).isEmpty();
+        assertThat(older.undone().changes()).isZero();
+    }
+
+    @Test
+    void answerForAGuestIsRead() {
+        SyncReport whole = new SyncReport(
+                true, 7, List.of(), List.of("web3"), List.of(new SyncReport.Unplaced("web2", "a", "full")));
+        JsonNode shown = Fields.of("done unplaced{node}").shown(JSON.valueToTree(whole));
+
+        assertThat(RecordJson.read(shown, SyncReport.class))
+                .isEqualTo(new SyncReport(
+                        true,
+                        0,
+                        List.of(),
+                        List.of(),
+                        List.of(new SyncReport.Unplaced("web2", "", ClusterView.HIDDEN))));
+    }
+
+    @Test
+    void mapsKeepTheirEntries() {
+        Answers.Preview plan =
+                new Answers.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
+
+        assertThat(RecordJson.read(JSON.valueToTree(plan), Answers.Preview.class))
+                .isEqualTo(plan);
+    }
+
+    @Test
+    void orderHasTheDocumentedNamesAndNoNulls() {
+        assertThat(RecordJson.write(new Orders.Verify(true, true, null)))
+                .isEqualTo("{\"deep\":true,\"continue\":true}");
+        assertThat(RecordJson.write(new Orders.Lead("a\"\\\n"))).isEqualTo("{\"node\":\"a\\\"\\\\\\n\"}");
+    }
+}
