@@ -1,6 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.RecordJson;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.overview.ClusterView;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
 import java.io.IOException;
@@ -104,7 +106,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private void checkCluster(JsonNode cluster, Findings findings) {
-        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(cluster));
+        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(RecordJson.read(cluster, ClusterView.class)));
         for (JsonNode other : cluster.path("nodes")) {
             if (!other.path("answers").asBoolean(true)) {
                 findings.warning(
