@@ -292,6 +292,14 @@ public final class Members implements FoundingAnswers.MemberView {
         return readers().stream().anyMatch(reader -> reader.node().equals(node));
     }
 
+    /// Whether a node was a member and is none now. A majority confirms that it has not come back.
+    public boolean wasRemoved(NodeId node) throws IOException, InterruptedException {
+        if (member(node).isEmpty()) {
+            catchUp();
+        }
+        return member(node).isEmpty() && !lostStores(node).isEmpty();
+    }
+
     private Optional<Member> member(NodeId node) {
         return all().stream().filter(member -> member.node().equals(node)).findFirst();
     }
