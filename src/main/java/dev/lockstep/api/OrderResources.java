@@ -117,9 +117,13 @@ final class OrderResources {
     void remove(ApiCall call) throws IOException, InterruptedException {
         Orders.Dismiss order = call.body(Orders.Dismiss.class);
         call.report(() -> {
-            List<String> losses = node.members()
-                    .remove(member(order.node()), order.force(), node.checks().holders());
-            return new Answers.Done(true, null, null, null, losses);
+            NodeId leaving = member(order.node());
+            if (node.members().wasRemoved(leaving)) {
+                return new Answers.Done(true, false, null, null, List.of());
+            }
+            List<String> losses =
+                    node.members().remove(leaving, order.force(), node.checks().holders());
+            return new Answers.Done(true, true, null, null, losses);
         });
     }
 

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -131,6 +132,11 @@ final class MembersCommand implements Callable<Integer> {
 
     static int remove(ApiClient client, String node, boolean isForced) throws IOException {
         ApiClient.Answer answer = client.post("/v1/members/remove", new Orders.Dismiss(node, isForced), CHANGE_TIMEOUT);
+        if (answer.statusCode() == HttpURLConnection.HTTP_OK
+                && Boolean.FALSE.equals(answer.as(Answers.Done.class).changed())) {
+            NodeRun.tell(SetUpAgain.UNCHANGED + node + " was removed before");
+            return ExitCode.OK;
+        }
         return ApiOptions.print(answer, node + REMOVED);
     }
 }

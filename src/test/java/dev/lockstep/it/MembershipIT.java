@@ -144,6 +144,10 @@ final class MembershipIT {
         servers.connect(removed, false);
         assertThat(staying.getFirst().done("members", "remove", removed.toString()))
                 .contains("no member any more");
+        assertThat(staying.getLast().done("members", "remove", removed.toString()))
+                .contains("lockstep: nothing changed: " + removed);
+        assertThat(staying.getLast().run("members", "remove", "stranger").output())
+                .contains("stranger is no member; members are");
         write(removed, "own", "of the removed one");
         write(staying.getFirst(), "common", "after");
         servers.connect(removed, true);
