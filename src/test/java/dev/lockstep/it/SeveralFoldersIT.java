@@ -137,7 +137,8 @@ final class SeveralFoldersIT {
         Await.until(
                 "it votes", SOON, () -> Files.readString(home.resolve("log")).contains("this node votes"));
 
-        assertThat(run("folders remove " + photos).output()).contains("has the members one, two");
+        assertThat(run("folders remove " + photos).output())
+                .contains("has the members one, two", "`lockstep leave --folder " + photos + "`");
         done("folders stop " + photos);
         assertThat(run("folders remove " + photos).output()).contains("other servers may count on");
         done("folders start " + photos);
