@@ -22,8 +22,8 @@ final class AccessResources {
     }
 
     void list(ApiCall call) throws IOException {
-        call.json(new Answers.Credentials(access.list().entrySet().stream()
-                .map(one -> new Answers.Granted(one.getKey(), one.getValue().toString()))
+        call.json(new Responses.Credentials(access.list().entrySet().stream()
+                .map(one -> new Responses.Granted(one.getKey(), one.getValue().toString()))
                 .toList()));
     }
 

@@ -167,7 +167,7 @@ final class ApiCall {
     }
 
     static void error(HttpServletResponse response, int status, String reason) throws IOException {
-        send(response, status, JsonMapper.shared().writeValueAsBytes(new Answers.Failure(reason)));
+        send(response, status, JsonMapper.shared().writeValueAsBytes(new Responses.Failure(reason)));
     }
 
     private static void send(HttpServletResponse response, int status, byte[] json) throws IOException {
@@ -223,7 +223,7 @@ final class ApiCall {
     }
 
     void order(Order order) throws IOException, InterruptedException {
-        report(() -> new Answers.Done(true, null, null, order.give().orElse(null), null));
+        report(() -> new Responses.Done(true, null, null, order.give().orElse(null), null));
     }
 
     /// Like [#order], without a command.

@@ -53,12 +53,12 @@ final class ChangeResources {
             int count = (int) call.number("last", 0, 1, LIMIT_MAX);
             call.load().awaitTurn();
             Answer.Told latest = changes.latest(0, Long.MAX_VALUE, count, filter);
-            call.json(new Answers.ChangePage(latest.index(), shown(call, latest.changes())));
+            call.json(new Responses.ChangePage(latest.index(), shown(call, latest.changes())));
             return;
         }
         if (since == null) {
             Changes.Known known = changes.known();
-            call.json(new Answers.KnownRange(known.last(), known.first()));
+            call.json(new Responses.KnownRange(known.last(), known.first()));
             return;
         }
         OptionalLong index = MomentParameter.logIndex(changes, "since", since);
@@ -68,7 +68,7 @@ final class ChangeResources {
         }
         switch (after(call, index.getAsLong(), filter)) {
             case Answer.Told(long last, List<Changes.AgreedChange> found) ->
-                call.json(new Answers.ChangePage(last, shown(call, found)));
+                call.json(new Responses.ChangePage(last, shown(call, found)));
             case Answer.Unknown(long first) -> unknown(first, call);
             case Answer.NoQuorum() ->
                 call.error(
@@ -103,13 +103,13 @@ final class ChangeResources {
     }
 
     /// Without the names that the sender may not see.
-    static List<Answers.ChangeLine> shown(ApiCall call, List<Changes.AgreedChange> found) {
+    static List<Responses.ChangeLine> shown(ApiCall call, List<Changes.AgreedChange> found) {
         return found.stream()
                 .flatMap(change -> shown(call.clearance(), change).stream())
                 .toList();
     }
 
-    private static Optional<Answers.ChangeLine> shown(Clearance sender, Changes.AgreedChange change) {
+    private static Optional<Responses.ChangeLine> shown(Clearance sender, Changes.AgreedChange change) {
         JournalLine line = change.line();
         String what = name(line.what());
         @Nullable RelativePath path = line.path();
@@ -127,7 +127,7 @@ final class ChangeResources {
             from = null;
         }
         boolean isReadable = sender.mayRead(line.path(), entry);
-        return Optional.of(new Answers.ChangeLine(
+        return Optional.of(new Responses.ChangeLine(
                 line.logIndex(),
                 what,
                 Objects.requireNonNull(path).toString(),

@@ -36,11 +36,11 @@ final class JournalResources {
         long before = logIndex(call, "before", Long.MAX_VALUE);
         int limit = (int) call.number("limit", LIMIT, 1, ChangeResources.LIMIT_MAX);
         Changes.Answer.Told found = changes.latest(after, before, limit, filter(call));
-        call.json(new Answers.JournalPage(
+        call.json(new Responses.JournalPage(
                 found.index(),
                 changes.known().first(),
                 ChangeResources.shown(call, found.changes()).reversed().stream()
-                        .map(Answers.ChangeLine::ofJournal)
+                        .map(Responses.ChangeLine::ofJournal)
                         .toList()));
     }
 

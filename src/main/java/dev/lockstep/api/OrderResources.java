@@ -92,7 +92,7 @@ final class OrderResources {
     }
 
     void owners(ApiCall call) throws IOException {
-        call.json(new Answers.OwnerKind(node.requests().owners().isByNumber() ? "numbers" : "names"));
+        call.json(new Responses.OwnerKind(node.requests().owners().isByNumber() ? "numbers" : "names"));
     }
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
@@ -101,10 +101,10 @@ final class OrderResources {
             var _ = overview.viewWithoutReasons();
             boolean isNew = node.requests().owners().agree();
             if (!call.body(Orders.UseNumbers.class).convert()) {
-                return new Answers.NumbersUsed(true, isNew, null, null);
+                return new Responses.NumbersUsed(true, isNew, null, null);
             }
             OwnerConversion.Counts counts = node.requests().conversion().run();
-            return new Answers.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
+            return new Responses.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
         });
     }
 
@@ -119,11 +119,11 @@ final class OrderResources {
         call.report(() -> {
             NodeId leaving = member(order.node());
             if (node.members().wasRemoved(leaving)) {
-                return new Answers.Done(true, false, null, null, List.of());
+                return new Responses.Done(true, false, null, null, List.of());
             }
             List<String> losses =
                     node.members().remove(leaving, order.force(), node.checks().holders());
-            return new Answers.Done(true, true, null, null, losses);
+            return new Responses.Done(true, true, null, null, losses);
         });
     }
 
@@ -132,7 +132,7 @@ final class OrderResources {
         call.report(() -> {
             Members.Replaced replaced = node.members()
                     .replace(member(order.node()), order.force(), node.checks().holders());
-            return new Answers.Done(
+            return new Responses.Done(
                     true,
                     null,
                     replaced.advice().orElse(null),
@@ -164,7 +164,7 @@ final class OrderResources {
     }
 
     void tryLines(ApiCall call) throws IOException, InterruptedException {
-        call.json(new Answers.Trials(node.lines().survey().tryLines()));
+        call.json(new Responses.Trials(node.lines().survey().tryLines()));
     }
 
     private static NodeId member(String name) {

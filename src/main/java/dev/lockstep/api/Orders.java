@@ -28,7 +28,7 @@ public final class Orders {
     /// @param node whose changes are undone; empty for all
     /// @param plan false to make the changes
     /// @param now  of the plan that somebody has agreed to
-    public record Rewind(
+    public record Revert(
             String to,
             String node,
             boolean keepNew,
@@ -36,7 +36,7 @@ public final class Orders {
             @Nullable Long now) {}
 
     /// @param fileRevision null if the file does not exist
-    public record Settle(
+    public record Decide(
             String copy, String copyRevision, @Nullable String fileRevision, String keep) {}
 
     /// Removes or replaces a member.

@@ -41,7 +41,7 @@ final class RewindResources {
     /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
-        Orders.Rewind order = call.body(Orders.Rewind.class);
+        Orders.Revert order = call.body(Orders.Revert.class);
         String to = order.to();
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
@@ -85,17 +85,19 @@ final class RewindResources {
     private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
         call.response().setContentType("application/x-ndjson");
         Rewinding result = rewinder.make(
-                wish, call.person().name(), (done, of) -> send(call, new Answers.Rewound(done, of, null, null, null)));
+                wish,
+                call.person().name(),
+                (done, of) -> send(call, new Responses.Rewound(done, of, null, null, null)));
         switch (result) {
             case Rewinding.Made(int done, int leftCount, List<Rewinding.Left> left, long undo) -> {
                 List<PathProblem> shown = left.stream()
                         .map(one -> new PathProblem(one.path().toString(), one.reason()))
                         .toList();
-                send(call, new Answers.Rewound(done, done + leftCount, shown, undo, null));
+                send(call, new Responses.Rewound(done, done + leftCount, shown, undo, null));
             }
             case Rewinding.Interrupted(int done, int of) -> {
                 String error = "no majority answers; send the same request again to go on";
-                send(call, new Answers.Rewound(done, of, null, null, error));
+                send(call, new Responses.Rewound(done, of, null, null, error));
             }
             case Rewinding.Planned _,
                     Rewinding.Missing _,
@@ -105,7 +107,7 @@ final class RewindResources {
         }
     }
 
-    private static void send(ApiCall call, Answers.Rewound line) throws IOException {
+    private static void send(ApiCall call, Responses.Rewound line) throws IOException {
         call.line(line);
         call.response().flushBuffer();
     }
@@ -136,10 +138,10 @@ final class RewindResources {
         return null;
     }
 
-    private static Answers.Preview shown(ApiCall call, RewindPlan plan) {
-        Optional<Answers.ChangeLine> last = plan.last()
+    private static Responses.Preview shown(ApiCall call, RewindPlan plan) {
+        Optional<Responses.ChangeLine> last = plan.last()
                 .flatMap(line -> ChangeResources.shown(call, List.of(new Changes.AgreedChange(line, false))).stream()
-                        .map(Answers.ChangeLine::ofJournal)
+                        .map(Responses.ChangeLine::ofJournal)
                         .findFirst());
         Map<String, Integer> directories = new LinkedHashMap<>();
         Map<String, List<String>> some = new LinkedHashMap<>();
@@ -149,7 +151,7 @@ final class RewindResources {
             some.put(name, plan.some().getOrDefault(kind, List.of()));
         }
         ToIntFunction<Fate> files = kind -> plan.files().getOrDefault(kind, 0);
-        return new Answers.Preview(
+        return new Responses.Preview(
                 plan.at(),
                 plan.now(),
                 last.orElse(null),

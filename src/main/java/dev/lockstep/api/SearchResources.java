@@ -34,8 +34,8 @@ final class SearchResources {
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
         Clearance sender = call.clearance();
         call.load().awaitTurn();
-        call.json(node.<Answers.Hits>read(
-                view -> new Answers.Hits(view.appliedIndex(), NameSearch.of(view, text, limit, sender::maySee))));
+        call.json(node.<Responses.Hits>read(
+                view -> new Responses.Hits(view.appliedIndex(), NameSearch.of(view, text, limit, sender::maySee))));
     }
 
     void deleted(ApiCall call) throws IOException, InterruptedException {

@@ -69,7 +69,7 @@ final class StateResources {
     }
 
     void room(ApiCall call) throws IOException {
-        call.json(new Answers.Room(node.stateUse()));
+        call.json(new Responses.StateParts(node.stateUse()));
     }
 
     void cluster(ApiCall call) throws IOException {
@@ -103,16 +103,16 @@ final class StateResources {
     }
 
     void members(ApiCall call) throws IOException {
-        List<Answers.ListedMember> members = Stream.concat(
+        List<Responses.ListedMember> members = Stream.concat(
                         node.members().list().stream().map(member -> listed(member, true)),
                         node.members().learners().stream().map(member -> listed(member, false)))
                 .toList();
-        call.json(new Answers.Roster(members, node.hasJoined()));
+        call.json(new Responses.Roster(members, node.hasJoined()));
     }
 
-    private Answers.ListedMember listed(Member member, boolean votes) {
+    private Responses.ListedMember listed(Member member, boolean votes) {
         MemberBuild build = overview.build(member.node());
-        return new Answers.ListedMember(
+        return new Responses.ListedMember(
                 member.node().value(),
                 member.store().value(),
                 member.address().toString(),
@@ -147,7 +147,7 @@ final class StateResources {
     }
 
     void trace(ApiCall call) throws IOException, InterruptedException {
-        call.json(new Answers.Stages(node.checks().trace().of(call.path())));
+        call.json(new Responses.Stages(node.checks().trace().of(call.path())));
     }
 
     void ignored(ApiCall call) throws IOException {

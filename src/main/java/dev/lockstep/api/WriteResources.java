@@ -129,11 +129,11 @@ final class WriteResources {
         List<Conflict> shown = edits.conflicts().list(limit).stream()
                 .filter(one -> !sender.isGuest() || sender.maySee(PathParameter.shown(one.copy()), true))
                 .toList();
-        call.json(new Answers.Copies(shown));
+        call.json(new Responses.Copies(shown));
     }
 
     void settle(ApiCall call) throws IOException, InterruptedException {
-        Orders.Settle order = call.body(Orders.Settle.class);
+        Orders.Decide order = call.body(Orders.Decide.class);
         Conflicts.Settlement settlement = new Conflicts.Settlement(
                 PathParameter.shown(order.copy()),
                 Revision.parse(order.copyRevision()),
@@ -171,7 +171,7 @@ final class WriteResources {
             }
             case Writing.Restored(RelativePath path, Revision revision, Revision from) -> {
                 call.response().setHeader("ETag", ETags.of(revision));
-                call.json(new Answers.Restoration(path.toString(), revision.toString(), from.toString()));
+                call.json(new Responses.Restoration(path.toString(), revision.toString(), from.toString()));
             }
             case Writing.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case Writing.Stale(RelativePath path, Optional<Revision> current) ->

@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,12 +30,13 @@ final class AccessCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/access");
-            List<Answers.Granted> all = response.as(Answers.Credentials.class).access();
+            List<Responses.Granted> all =
+                    response.as(Responses.Credentials.class).access();
             if (isJson) {
                 System.out.println(response.text());
                 return ExitCode.OK;
             }
-            for (Answers.Granted one : all) {
+            for (Responses.Granted one : all) {
                 System.out.printf("%-20s %s%n", one.name(), one.role());
             }
             return ExitCode.OK;
@@ -80,8 +81,8 @@ final class AccessCommand implements Callable<Integer> {
         private String add(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
-                Answers.Done added = node.post("/v1/access/add", new Orders.Grant(name, role, secret), TIMEOUT)
-                        .as(Answers.Done.class);
+                Responses.Done added = node.post("/v1/access/add", new Orders.Grant(name, role, secret), TIMEOUT)
+                        .as(Responses.Done.class);
                 String taken = Objects.requireNonNullElse(added.command(), "");
                 if (!secret.isEmpty() && !secret.equals(taken)) {
                     throw new IOException("the node at " + node.address()
@@ -118,7 +119,7 @@ final class AccessCommand implements Callable<Integer> {
         }
 
         private boolean isKnown(ApiClient node) throws IOException {
-            return node.get("/v1/access").as(Answers.Credentials.class).access().stream()
+            return node.get("/v1/access").as(Responses.Credentials.class).access().stream()
                     .anyMatch(one -> one.name().equals(name));
         }
 

@@ -1,8 +1,8 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
 import dev.lockstep.api.RecordJson;
+import dev.lockstep.api.Responses;
 import dev.lockstep.model.Address;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterView;
@@ -91,7 +91,7 @@ final class ApiClient {
 
         @Override
         public String getMessage() {
-            String reason = read(body, Answers.Failure.class).error();
+            String reason = read(body, Responses.Failure.class).error();
             return reason.isEmpty() ? "the node answered " + statusCode : reason;
         }
 
@@ -309,8 +309,8 @@ final class ApiClient {
     }
 
     List<String> members() throws IOException {
-        return get("/v1/members").as(Answers.Roster.class).members().stream()
-                .map(Answers.ListedMember::node)
+        return get("/v1/members").as(Responses.Roster.class).members().stream()
+                .map(Responses.ListedMember::node)
                 .sorted()
                 .toList();
     }
@@ -324,7 +324,7 @@ final class ApiClient {
         if (name != null
                 && members.stream().noneMatch(name.strip()::equalsIgnoreCase)
                 && get("/v1/journal?limit=1&node=" + PathArgument.encode(name))
-                        .as(Answers.JournalPage.class)
+                        .as(Responses.JournalPage.class)
                         .changes()
                         .isEmpty()) {
             throw new IllegalArgumentException(

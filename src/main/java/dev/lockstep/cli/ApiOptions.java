@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.RecordJson;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -208,7 +208,7 @@ final class ApiOptions {
     /// Prints the result of an order: the command for another server that the node returns, or else `done`.
     static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
-            Answers.Done result = answer.as(Answers.Done.class);
+            Responses.Done result = answer.as(Responses.Done.class);
             if (result.givenUp() != null) {
                 result.givenUp().forEach(loss -> System.err.println("lockstep: warning: " + loss));
             }

@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.RecordJson;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +20,12 @@ final class ChangeStream {
     record Page(String index, List<Received> changes) {}
 
     /// @param json as the node has sent it, for programs
-    record Received(Answers.ChangeLine line, JsonNode json) {
+    record Received(Responses.ChangeLine line, JsonNode json) {
         /// @param page of changes, or of the journal
         static List<Received> in(JsonNode page) {
             return page.path("changes")
                     .valueStream()
-                    .map(json -> new Received(RecordJson.read(json, Answers.ChangeLine.class), json))
+                    .map(json -> new Received(RecordJson.read(json, Responses.ChangeLine.class), json))
                     .toList();
         }
     }
@@ -46,7 +46,7 @@ final class ChangeStream {
     /// The node's current log index.
     static String now(ApiClient client) throws IOException {
         return Long.toString(
-                client.get("/v1/changes").as(Answers.KnownRange.class).index());
+                client.get("/v1/changes").as(Responses.KnownRange.class).index());
     }
 
     /// Waits for further changes, up to the given time.
@@ -56,7 +56,7 @@ final class ChangeStream {
     Page next(int waitSeconds) throws IOException, InterruptedException {
         JsonNode told = ApiClient.parse(
                 connection.patiently(question + since + "&wait=" + Math.min(waitSeconds, WAIT_SECONDS)));
-        since = Long.toString(RecordJson.read(told, Answers.KnownRange.class).index());
+        since = Long.toString(RecordJson.read(told, Responses.KnownRange.class).index());
         return new Page(since, Received.in(told));
     }
 }

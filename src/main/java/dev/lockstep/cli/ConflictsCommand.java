@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import dev.lockstep.history.Conflict;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -41,7 +41,7 @@ final class ConflictsCommand implements Callable<Integer> {
             if (isJson) {
                 System.out.println(answer.text());
             } else {
-                answer.as(Answers.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
+                answer.as(Responses.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
             }
             return ExitCode.OK;
         });
@@ -106,7 +106,7 @@ final class ConflictsCommand implements Callable<Integer> {
         }
 
         private List<Conflict> chosen(String top, ApiClient client) throws IOException {
-            return client.get(ALL).as(Answers.Copies.class).conflicts().stream()
+            return client.get(ALL).as(Responses.Copies.class).conflicts().stream()
                     .filter(one -> node == null || node.equals(one.copyNode()))
                     .filter(one -> top.isEmpty()
                             || Stream.of(one.file(), one.copy()).anyMatch(side -> (side + "/").startsWith(top + "/")))
@@ -136,8 +136,8 @@ final class ConflictsCommand implements Callable<Integer> {
         }
 
         private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
-            Orders.Settle order =
-                    new Orders.Settle(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
+            Orders.Decide order =
+                    new Orders.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
             ApiClient.Answer answer = client.post("/v1/conflicts/settle", order, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()

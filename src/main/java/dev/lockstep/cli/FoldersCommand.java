@@ -254,7 +254,8 @@ final class FoldersCommand implements Callable<Integer> {
                 List<String> members = node.members();
                 if (members.size() > 1) {
                     throw new IOException(folder + " has the members " + String.join(", ", members)
-                            + ": run `lockstep leave --folder " + folder + "`, then repeat this command; or add --force");
+                            + ": run `lockstep leave --folder " + folder
+                            + "`, then repeat this command; or add --force");
                 }
             } else if (!new FolderSwitch(file).wasAlone() && !LastWords.isOfRemoval(config.state())) {
                 throw new IOException("other servers may count on " + folder

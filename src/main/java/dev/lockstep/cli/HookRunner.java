@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import dev.lockstep.node.NodeStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -108,8 +108,10 @@ final class HookRunner {
 
     /// The current log index. The folder has all changes up to it, except for files that a program keeps open.
     private String now() throws IOException, InterruptedException {
-        String index = Long.toString(
-                connection.patiently("/v1/changes").as(Answers.KnownRange.class).index());
+        String index = Long.toString(connection
+                .patiently("/v1/changes")
+                .as(Responses.KnownRange.class)
+                .index());
         // It does not matter whether the time runs out.
         var _ = connection.patiently("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
         return index;

@@ -37,9 +37,9 @@ final class IgnoredCommand implements Callable<Integer> {
             boolean isAll = true;
             Set<String> problems = new LinkedHashSet<>();
             for (String path : paths) {
-                var response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
+                ApiClient.Answer response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
                         + (path.endsWith("/") ? "?type=directory" : ""));
-                IgnoreCheck.Answer answer = response.as(IgnoreCheck.Answer.class);
+                IgnoreCheck.Ruling answer = response.as(IgnoreCheck.Ruling.class);
                 System.out.println(isJson ? response.text() : text(answer) + generated(answer));
                 isAll &= answer.ignored();
                 problems.addAll(answer.problems());
@@ -49,13 +49,13 @@ final class IgnoredCommand implements Callable<Integer> {
         });
     }
 
-    private static String generated(IgnoreCheck.Answer answer) {
+    private static String generated(IgnoreCheck.Ruling answer) {
         return answer.generated() != null && !answer.ignored()
                 ? "; generated, so the first version wins (" + answer.generated() + ")"
                 : "";
     }
 
-    private static String text(IgnoreCheck.Answer answer) {
+    private static String text(IgnoreCheck.Ruling answer) {
         String path = answer.path();
         if (answer.rule() == null) {
             return path + ": not ignored";

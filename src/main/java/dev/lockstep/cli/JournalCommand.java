@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ final class JournalCommand implements Callable<Integer> {
         }
         Table table = new Table(0, 1);
         for (Row row : rows) {
-            Answers.ChangeLine change = row.change;
+            Responses.ChangeLine change = row.change;
             String kind = change.what();
             table.add(
                     new Table.Cell(Long.toString(change.index()), Screen.Colour.FAINT),
@@ -123,8 +123,8 @@ final class JournalCommand implements Callable<Integer> {
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
         private final JsonNode json;
-        private final Answers.ChangeLine change;
-        private Answers.ChangeLine first;
+        private final Responses.ChangeLine change;
+        private Responses.ChangeLine first;
         private int files;
 
         private Row(ChangeStream.Received received) {
@@ -146,11 +146,11 @@ final class JournalCommand implements Callable<Integer> {
             return isInside;
         }
 
-        private static boolean isDeletion(Answers.ChangeLine change) {
+        private static boolean isDeletion(Responses.ChangeLine change) {
             return change.what().equals("deleted");
         }
 
-        private static boolean isSoonAfter(Answers.ChangeLine older, Answers.ChangeLine newer) {
+        private static boolean isSoonAfter(Responses.ChangeLine older, Responses.ChangeLine newer) {
             return older.time() != null
                     && newer.time() != null
                     && Duration.between(Instant.parse(older.time()), Instant.parse(newer.time()))

@@ -4,9 +4,9 @@ import dev.lockstep.api.RecordJson;
 import dev.lockstep.cluster.LineTrial;
 import java.util.Locale;
 import java.util.Objects;
-/// Turns the measurements of the lines into findings of `lockstep doctor`.
 import tools.jackson.databind.JsonNode;
 
+/// Turns the measurements of the lines into findings of `lockstep doctor`.
 final class LineCheck {
     private LineCheck() {}
 

@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -41,12 +41,12 @@ final class MembersCommand implements Callable<Integer> {
                 var _ = client.get("/v1/cluster");
             }
             ApiClient.Answer response = client.get("/v1/members");
-            List<Answers.ListedMember> members =
-                    response.as(Answers.Roster.class).members();
+            List<Responses.ListedMember> members =
+                    response.as(Responses.Roster.class).members();
             if (isJson) {
                 System.out.println(response.text());
             } else {
-                for (Answers.ListedMember member : members) {
+                for (Responses.ListedMember member : members) {
                     System.out.printf(
                             "%-12s %-22s %-8s store %s%n",
                             member.node(),
@@ -133,7 +133,7 @@ final class MembersCommand implements Callable<Integer> {
     static int remove(ApiClient client, String node, boolean isForced) throws IOException {
         ApiClient.Answer answer = client.post("/v1/members/remove", new Orders.Dismiss(node, isForced), CHANGE_TIMEOUT);
         if (answer.statusCode() == HttpURLConnection.HTTP_OK
-                && Boolean.FALSE.equals(answer.as(Answers.Done.class).changed())) {
+                && Boolean.FALSE.equals(answer.as(Responses.Done.class).changed())) {
             NodeRun.tell(SetUpAgain.UNCHANGED + node + " was removed before");
             return ExitCode.OK;
         }

@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class OwnersCommand implements Callable<Integer> {
     }
 
     private int show(ApiClient client) throws IOException {
-        String now = client.get("/v1/owners").as(Answers.OwnerKind.class).owners();
+        String now = client.get("/v1/owners").as(Responses.OwnerKind.class).owners();
         if (!kind.isEmpty() && !kind.equals(now)) {
             throw new IOException("this cluster replicates owners by number, and cannot return to names");
         }
@@ -72,7 +72,7 @@ final class OwnersCommand implements Callable<Integer> {
         if (response.statusCode() != HttpURLConnection.HTTP_OK) {
             throw new IOException(response.refusal().getMessage());
         }
-        Answers.NumbersUsed answer = response.as(Answers.NumbersUsed.class);
+        Responses.NumbersUsed answer = response.as(Responses.NumbersUsed.class);
         System.out.println((answer.changed() ? "changed" : "unchanged")
                 + ": owners are replicated by number"
                 + (isConverting ? "; entries converted: " + answer.converted() : ""));

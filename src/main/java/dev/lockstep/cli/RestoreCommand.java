@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class RestoreCommand implements Callable<Integer> {
                     ? directory(client, path, asked.uri(), response.refusal())
                     : ApiOptions.refused(response.refusal());
         }
-        Answers.Restoration answer = response.as(Answers.Restoration.class);
+        Responses.Restoration answer = response.as(Responses.Restoration.class);
         System.out.println(
                 isJson
                         ? response.text()
@@ -77,10 +77,10 @@ final class RestoreCommand implements Callable<Integer> {
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
         RewindOrder order = new RewindOrder(client, uri, "deletion", "", false);
         ApiClient.Answer planned = order.plan();
-        if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Answers.Preview.class))) {
+        if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Responses.Preview.class))) {
             return ApiOptions.refused(refusal);
         }
-        Answers.Preview plan = planned.as(Answers.Preview.class);
+        Responses.Preview plan = planned.as(Responses.Preview.class);
         if (!isJson) {
             System.out.println(new RewindText(path, null).of(plan));
         }

@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import java.io.Console;
 import java.util.Locale;
 import java.util.Objects;
@@ -67,7 +67,7 @@ final class RewindCommand implements Callable<Integer> {
                     new RewindOrder(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
             client.requireKnown(node);
             ApiClient.Answer answer = order.plan();
-            Answers.Preview plan = answer.as(Answers.Preview.class);
+            Responses.Preview plan = answer.as(Responses.Preview.class);
             boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
             if (!isJson || !isToDo) {
                 System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));

@@ -1,7 +1,7 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
 import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import dev.lockstep.verify.PathProblem;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,22 +24,22 @@ record RewindOrder(ApiClient client, String path, String to, String node, boolea
     private static final int LEFT_SHOWN = 20;
 
     ApiClient.Answer plan() throws IOException {
-        return client.post("/v1/rewind/" + path, new Orders.Rewind(to, node, isKeepingNew, true, null), PLAN_TIMEOUT);
+        return client.post("/v1/rewind/" + path, new Orders.Revert(to, node, isKeepingNew, true, null), PLAN_TIMEOUT);
     }
 
     /// Makes the rewind as planned: later changes stay as they are, even if somebody has thought about it for long.
     ///
     /// @param shown the path for people; empty for the folder itself
-    int make(Answers.Preview plan, String shown, boolean isJson) throws IOException {
+    int make(Responses.Preview plan, String shown, boolean isJson) throws IOException {
         long begunNanos = System.nanoTime();
         InputStream lines;
         try (ProgressLine _ = new ProgressLine(() -> "making the first changes")) {
-            lines = client.openPost("/v1/rewind/" + path, new Orders.Rewind(to, node, isKeepingNew, false, plan.now()));
+            lines = client.openPost("/v1/rewind/" + path, new Orders.Revert(to, node, isKeepingNew, false, plan.now()));
         } catch (ApiClient.Refused refused) {
             return ApiOptions.refused(refused);
         }
         String last = last(lines);
-        Answers.Rewound result = ApiClient.read(last, Answers.Rewound.class);
+        Responses.Rewound result = ApiClient.read(last, Responses.Rewound.class);
         if (result.undo() != null) {
             // Whoever reads the files next expects them in the folder.
             var _ = client.sync(PLACING_MAX);
@@ -80,11 +80,11 @@ record RewindOrder(ApiClient client, String path, String to, String node, boolea
     }
 
     private static String progress(String line) {
-        Answers.Rewound made = ApiClient.read(line, Answers.Rewound.class);
+        Responses.Rewound made = ApiClient.read(line, Responses.Rewound.class);
         return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes are made";
     }
 
-    private static void showLeft(Answers.Rewound result) {
+    private static void showLeft(Responses.Rewound result) {
         int count = result.of() - result.done();
         if (count > 0) {
             System.out.println(count + (count == 1 ? " stays" : " stay") + " as now:");

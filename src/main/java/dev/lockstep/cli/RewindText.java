@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
 record RewindText(String path, @Nullable String node) {
     @SuppressWarnings("ImmutableEnumChecker") // The functions are accessors of a record.
     private enum Section {
-        BACK(Answers.Preview::back, "comes back", "come back", ""),
-        OLDER(Answers.Preview::older, "gets older", "get older", ""),
-        MOVED(Answers.Preview::moved, "moves back", "move back", ""),
-        GONE(Answers.Preview::gone, "goes", "go", "created since; --keep-new keeps them"),
-        LOST(Answers.Preview::lost, "cannot", "cannot", "no server that answers has the old content"),
-        DISPUTED(Answers.Preview::disputed, "stays", "stay", "changed since by another node");
+        BACK(Responses.Preview::back, "comes back", "come back", ""),
+        OLDER(Responses.Preview::older, "gets older", "get older", ""),
+        MOVED(Responses.Preview::moved, "moves back", "move back", ""),
+        GONE(Responses.Preview::gone, "goes", "go", "created since; --keep-new keeps them"),
+        LOST(Responses.Preview::lost, "cannot", "cannot", "no server that answers has the old content"),
+        DISPUTED(Responses.Preview::disputed, "stays", "stay", "changed since by another node");
 
-        private final ToIntFunction<Answers.Preview> files;
+        private final ToIntFunction<Responses.Preview> files;
         private final String one;
         private final String many;
         private final String note;
 
-        Section(ToIntFunction<Answers.Preview> files, String one, String many, String note) {
+        Section(ToIntFunction<Responses.Preview> files, String one, String many, String note) {
             this.files = files;
             this.one = one;
             this.many = many;
@@ -37,13 +37,13 @@ record RewindText(String path, @Nullable String node) {
         }
     }
 
-    static boolean isEmpty(Answers.Preview plan) {
+    static boolean isEmpty(Responses.Preview plan) {
         return List.of(Section.BACK, Section.OLDER, Section.MOVED, Section.GONE).stream()
                 .allMatch(part ->
                         part.files.applyAsInt(plan) == 0 && plan.directories().getOrDefault(part.key(), 0) == 0);
     }
 
-    String of(Answers.Preview plan) {
+    String of(Responses.Preview plan) {
         String where = path.isEmpty() ? "The folder" : path;
         String moment = plan.at() + moment(plan.last());
         StringBuilder text = new StringBuilder(
@@ -64,13 +64,13 @@ record RewindText(String path, @Nullable String node) {
         return text.toString();
     }
 
-    private static String moment(Answers.@Nullable ChangeLine last) {
+    private static String moment(Responses.@Nullable ChangeLine last) {
         return last == null
                 ? ""
                 : " (" + Moment.shown(last.time()) + ", " + last.node() + " " + last.what() + " " + last.path() + ")";
     }
 
-    private static String line(Answers.Preview plan, Section part, int files, int directories) {
+    private static String line(Responses.Preview plan, Section part, int files, int directories) {
         int count = files > 0 ? files : directories;
         String noun = files > 0 ? (count == 1 ? "file " : "files ") : count == 1 ? "directory " : "directories ";
         List<String> some = plan.some().getOrDefault(part.key(), List.of());

@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import dev.lockstep.cli.Screen.Colour;
 import dev.lockstep.history.NameSearch;
 import java.net.URLEncoder;
@@ -46,7 +46,7 @@ final class SearchCommand implements Callable<Integer> {
         return api.run(client -> {
             ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
                     + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
-            List<NameSearch.Found> found = answer.as(Answers.Hits.class).found();
+            List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
             System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
             if (found.isEmpty() || found.size() > limit) {
                 NodeRun.tell(

@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import dev.lockstep.node.EditTrace;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -33,7 +33,7 @@ final class TraceCommand implements Callable<Integer> {
         return api.run(client -> {
             ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
             List<EditTrace.TracedStage> stages =
-                    response.as(Answers.Stages.class).stages();
+                    response.as(Responses.Stages.class).stages();
             if (stages.isEmpty()) {
                 System.err.println(
                         "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");

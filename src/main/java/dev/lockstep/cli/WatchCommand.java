@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Answers;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -62,7 +62,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    static String text(Answers.ChangeLine change) {
+    static String text(Responses.ChangeLine change) {
         String kind = change.what();
         return String.format(
                 "%s  %-8s  %s  %s  %s%s",
@@ -74,7 +74,7 @@ final class WatchCommand implements Callable<Integer> {
                 change.placed() == null || change.placed() ? "" : "  (not yet in this folder)");
     }
 
-    static String paths(Answers.ChangeLine change) {
+    static String paths(Responses.ChangeLine change) {
         String slash = change.type().equals("directory") ? "/" : "";
         String from = change.from() == null ? "" : change.from() + slash + " -> ";
         return from + change.path() + slash;

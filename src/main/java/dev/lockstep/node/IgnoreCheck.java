@@ -49,7 +49,7 @@ public final class IgnoreCheck {
     /// @param replicated whether the cluster has the path
     /// @param generated  the rule by which the file gets no conflict copies; null if it gets them
     /// @param problems   lines of the file that have no effect, with the reason
-    public record Answer(
+    public record Ruling(
             String path,
             boolean ignored,
             @Nullable Integer line,
@@ -57,18 +57,18 @@ public final class IgnoreCheck {
             boolean replicated,
             @Nullable String generated,
             List<String> problems) {
-        public Answer {
+        public Ruling {
             problems = List.copyOf(problems);
         }
     }
 
     /// @param isDirectory whether to treat a missing path as a directory
-    public Answer of(RelativePath path, boolean isDirectory) throws IOException {
+    public Ruling of(RelativePath path, boolean isDirectory) throws IOException {
         Stamp stamp = path.isRoot() ? null : folder.stat(path);
         Optional<IgnoreRules.Decision> decision = IgnoreRules.parse(IgnoreRules.read(folder, IgnoreRules.FILE))
                 .decide(path, stamp == null ? isDirectory : stamp.kind() == Kind.DIRECTORY);
         boolean isReplicated = catalog.read(view -> view.find(path)).isPresent();
-        return new Answer(
+        return new Ruling(
                 path.toString(),
                 !isReplicated
                         && decision.filter(IgnoreRules.Decision::isIgnored).isPresent(),

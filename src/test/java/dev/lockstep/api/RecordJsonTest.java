@@ -24,7 +24,7 @@ final class RecordJsonTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     static Stream<Class<?>> records() {
-        return Stream.of(Orders.class.getClasses(), Answers.class.getClasses(), new Class<?>[] {
+        return Stream.of(Orders.class.getClasses(), Responses.class.getClasses(), new Class<?>[] {
                     NodeStatus.class,
                     ClusterView.class,
                     Listing.class,
@@ -32,7 +32,7 @@ final class RecordJsonTest {
                     SyncReport.class,
                     GatherReport.class,
                     VerifyReport.class,
-                    IgnoreCheck.Answer.class
+                    IgnoreCheck.Ruling.class
                 })
                 .flatMap(Arrays::stream);
     }
@@ -93,10 +93,10 @@ final class RecordJsonTest {
 
     @Test
     void mapsKeepTheirEntries() {
-        Answers.Preview plan =
-                new Answers.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
+        Responses.Preview plan =
+                new Responses.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
 
-        assertThat(RecordJson.read(JSON.valueToTree(plan), Answers.Preview.class))
+        assertThat(RecordJson.read(JSON.valueToTree(plan), Responses.Preview.class))
                 .isEqualTo(plan);
     }
 

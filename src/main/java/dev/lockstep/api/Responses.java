@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The answers that handlers send and commands read by [RecordJson], apart from those that are records of the room
 /// which has the facts. docs/api.md explains the fields.
-public final class Answers {
-    private Answers() {}
+public final class Responses {
+    private Responses() {}
 
     /// The body of every error.
     public record Failure(String error) {}
@@ -59,7 +59,7 @@ public final class Answers {
             @Nullable String version,
             @Nullable String commit) {}
 
-    public record Room(List<StateUse> parts) {}
+    public record StateParts(List<StateUse> parts) {}
 
     public record Trials(List<LineTrial> lines) {}
 
