@@ -76,7 +76,11 @@ final class DoctorCommand implements Callable<Integer> {
                             + part.path("bound").asString());
                 }
             }
-            checkCluster(ApiClient.parse(client.get("/v1/cluster")), findings);
+            JsonNode cluster = ApiClient.parse(client.get("/v1/cluster"));
+            checkCluster(cluster, findings);
+            for (PlaceOffers.Offer offer : new PlaceOffers(client, cluster).all()) {
+                findings.warning(offer.fact() + ", and not here", "if this server needs it: " + offer.command());
+            }
             LineCheck.run(
                     ifOffered(client.post("/v1/lines", "{}", LINES_TIMEOUT)).path("lines"), findings);
             for (JsonNode problem : ifOffered(client.get("/v1/ignored")).path("problems")) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "place",
         description =
                 "Make a directory elsewhere on this server a part of the folder, where it is, also after reboots."
-                        + " Type the same on the other servers, and again to mend a place that has come loose. Without DIRECTORY: list the places.")
+                        + " Type the same on the other servers, and again to mend a place that has come loose. Without DIRECTORY: list the places, and those that only other servers have.")
 final class PlaceCommand implements Callable<Integer> {
     private static final int NAMED_MAX = 3;
 
@@ -71,6 +71,7 @@ final class PlaceCommand implements Callable<Integer> {
         Path given = directory;
         if (given == null && !isRemoved) {
             places.all().forEach(one -> System.out.println(one.directory() + " is " + one.point()));
+            tellOffers();
             return ExitCode.OK;
         }
         if (given == null || (isOurs && isTheirs)) {
@@ -96,6 +97,17 @@ final class PlaceCommand implements Callable<Integer> {
             }
             return ExitCode.OK;
         });
+    }
+
+    /// On standard error, so that scripts read this server's places alone. Those are listed without a node, too.
+    private void tellOffers() throws InterruptedException {
+        for (ApiOptions folder : api.ofAllFolders()) {
+            try {
+                PlaceOffers.of(folder.connect()).tell();
+            } catch (IOException | IllegalArgumentException unknown) {
+                NodeRun.tell("the places of other servers are not known: " + unknown.getMessage());
+            }
+        }
     }
 
     private Places.Mount mount(Path real, Path folder) throws IOException {

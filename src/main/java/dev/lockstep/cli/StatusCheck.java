@@ -11,7 +11,6 @@ import tools.jackson.databind.JsonNode;
 final class StatusCheck {
     private static final int OPEN_FILES_MIN = 4096;
     private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files\\s+(\\d+)");
-    private static final Pattern PLAIN = Pattern.compile("[\\w/.+-]+");
 
     private StatusCheck() {}
 
@@ -62,9 +61,7 @@ final class StatusCheck {
 
     /// The command for a loose place, quoted for a shell.
     static String mending(JsonNode place) {
-        String directory = place.path("directory").asString();
-        return "sudo lockstep place "
-                + (PLAIN.matcher(directory).matches() ? directory : "'" + directory.replace("'", "'\\''") + "'");
+        return "sudo lockstep place " + ShellWord.of(place.path("directory").asString());
     }
 
     private static void entries(JsonNode problems, String what, Findings findings) {

@@ -4,7 +4,6 @@ import dev.lockstep.state.Places;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,21 +13,12 @@ import java.util.Optional;
 /// @param reason    to show to the user
 public record LoosePlace(String directory, String reason) {
     /// Compares each place of a folder with its mount point, as this process finds them.
-    static List<LoosePlace> of(Places places, Path folder) {
-        return places.all().stream()
-                .filter(place -> isIn(folder, place))
+    static List<LoosePlace> of(List<Places.Mount> places) {
+        return places.stream()
                 .flatMap(place -> reason(place)
                         .map(why -> new LoosePlace(place.directory().toString(), why))
                         .stream())
                 .toList();
-    }
-
-    private static boolean isIn(Path folder, Places.Mount place) {
-        try {
-            return Files.isSameFile(folder, place.folder());
-        } catch (IOException missing) {
-            return false;
-        }
     }
 
     private static Optional<String> reason(Places.Mount place) {

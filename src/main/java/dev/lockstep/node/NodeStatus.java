@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
 /// @param noRoom          files that are not committed because they do not fit on a majority
 /// @param ownersUnset     users and groups that should own entries but cannot be set, in one line; else empty
-/// @param loosePlaces     places of this folder that are not replicated
+/// @param places          of this folder on this server
+/// @param loosePlaces     those that are not replicated
 /// @param noLeases        why the node cannot find out that programs have files open, and the remedy; else null
 /// @param misfits         members whose version of Lockstep is incompatible with this one, a sentence for each
 /// @param conflicts       number of conflict copies in the catalog
@@ -57,6 +58,7 @@ public record NodeStatus(
         List<PathProblem> unreadable,
         List<PathProblem> unsupported,
         String ownersUnset,
+        List<Place> places,
         List<LoosePlace> loosePlaces,
         @Nullable String noLeases,
         List<String> misfits,
@@ -86,6 +88,7 @@ public record NodeStatus(
         noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);
         unsupported = List.copyOf(unsupported);
+        places = List.copyOf(places);
         loosePlaces = List.copyOf(loosePlaces);
         receiving = List.copyOf(receiving);
         peers = List.copyOf(peers);

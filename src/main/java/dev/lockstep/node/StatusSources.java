@@ -54,6 +54,7 @@ record StatusSources(
                 .orTimeout(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         WatchState watch = watcher.state();
+        List<Places.Mount> places = Places.ofMachine().of(config.folder());
         boolean inSync = catchUp.isDone()
                 && folder.isSettled()
                 && log.hasQuorum()
@@ -81,7 +82,8 @@ record StatusSources(
                 PathProblem.of(folder.unreadable()),
                 ignoreCheck.after(PathProblem.of(folder.unsupported())),
                 folder.ownersUnset(),
-                LoosePlace.of(Places.ofMachine(), config.folder()),
+                places.stream().map(Place::of).toList(),
+                LoosePlace.of(places),
                 noLeases.orElse(null),
                 port.misfits(),
                 catalog.read(view -> view.conflictCopyCount()),

@@ -25,12 +25,14 @@ public record ClusterView(
         long committed,
         Verdict verdict,
         List<LargeTransfer> transfers,
+        List<OfferedPlace> offeredPlaces,
         List<Row> nodes) {
     /// Replaces a text that may contain the names of files.
     public static final String HIDDEN = "only administrators see this";
 
     public ClusterView {
         transfers = List.copyOf(transfers);
+        offeredPlaces = List.copyOf(offeredPlaces);
         nodes = List.copyOf(nodes);
     }
 
@@ -88,6 +90,7 @@ public record ClusterView(
                 facts.committed(),
                 Verdict.of(facts),
                 LargeTransfer.of(facts),
+                OfferedPlace.of(facts),
                 facts.members().stream().map(member -> row(member, facts)).toList());
     }
 

@@ -5,6 +5,7 @@ import dev.lockstep.folder.Errno;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Digest;
 import dev.lockstep.node.NodeStatus;
+import dev.lockstep.node.Place;
 import dev.lockstep.verify.PathProblem;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -63,6 +64,11 @@ final class OwnReport {
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
                 .addAllFailingHooks(failingHooks);
+        for (Place place : status.places()) {
+            report.addPlaces(Wire.NodeReport.Place.newBuilder()
+                    .setDirectory(place.directory())
+                    .setName(place.name()));
+        }
         for (NodeStatus.Incoming one : status.receiving()) {
             report.addIncoming(Wire.NodeReport.Incoming.newBuilder()
                     .setDigest(Messages.share(Digest.parse(one.digest()).bytes()))

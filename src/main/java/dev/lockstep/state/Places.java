@@ -45,6 +45,19 @@ public record Places(Path fstab) {
         }
     }
 
+    /// The places of one folder.
+    public List<Mount> of(Path folder) {
+        return all().stream().filter(place -> isIn(folder, place)).toList();
+    }
+
+    private static boolean isIn(Path folder, Mount place) {
+        try {
+            return Files.isSameFile(folder, place.folder());
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
     /// The same file under its name in a folder; the path itself if it is in no place.
     public Path inFolder(Path path) {
         return all().stream()

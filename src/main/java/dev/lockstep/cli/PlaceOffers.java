@@ -1,0 +1,101 @@
+package dev.lockstep.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/// The places that other members have and this server lacks, each with the command that makes it here. Nothing is
+/// mounted, and the paths are untrusted text.
+final class PlaceOffers {
+    /// For the first report of another member.
+    private static final Duration START_MAX = Duration.ofSeconds(5);
+
+    private static final Duration ASK_AGAIN = Duration.ofMillis(250);
+
+    private final ApiClient node;
+    private final JsonNode cluster;
+
+    record Offer(String fact, String command) {}
+
+    /// @param cluster the node's answer to `/v1/cluster`
+    PlaceOffers(ApiClient node, JsonNode cluster) {
+        this.node = node;
+        this.cluster = cluster;
+    }
+
+    static PlaceOffers of(ApiClient node) throws IOException {
+        return new PlaceOffers(node, ApiClient.parse(node.get("/v1/cluster")));
+    }
+
+    /// Prints the offers of a node that has just been started. A failure does not end the command, or the node.
+    static void afterStart(ApiClient node) throws InterruptedException {
+        long begun = System.nanoTime();
+        try {
+            PlaceOffers offers = of(node);
+            while (!offers.hasHeardOthers() && System.nanoTime() - begun < START_MAX.toNanos()) {
+                Thread.sleep(ASK_AGAIN);
+                offers = of(node);
+            }
+            offers.tellOffers();
+        } catch (IOException unknown) {
+            NodeRun.tell("`lockstep place` lists the places of other servers, which are not known yet: "
+                    + unknown.getMessage());
+        }
+    }
+
+    /// Also true for the only member. A node that has just joined may know no member yet.
+    private boolean hasHeardOthers() {
+        int members = cluster.path("nodes").size();
+        return members > 0 && members - unheard().size() >= Math.min(members, 2);
+    }
+
+    private List<String> unheard() {
+        return cluster.path("nodes")
+                .valueStream()
+                .filter(member -> !member.path("version").isString())
+                .map(member -> member.path("node").asString())
+                .toList();
+    }
+
+    /// Prints the offers, and the members that may have further places.
+    void tell() {
+        tellOffers();
+        if (!unheard().isEmpty()) {
+            NodeRun.tell("no answer from " + String.join(", ", unheard()) + ", which may have further places in "
+                    + ShellWord.of(cluster.path("folder").asString()));
+        }
+    }
+
+    private void tellOffers() {
+        all().forEach(offer -> NodeRun.tell(offer.fact() + "; to have it here, too: " + offer.command()));
+    }
+
+    /// Empty for an ordinary user, and from an older build.
+    List<Offer> all() {
+        return cluster.path("offeredPlaces").valueStream().map(this::offer).toList();
+    }
+
+    private Offer offer(JsonNode place) {
+        String directory = place.path("directory").asString();
+        String name = place.path("name").asString();
+        String nodes = place.path("nodes").valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
+        boolean isOwnName = directory.substring(directory.lastIndexOf('/') + 1).equals(name);
+        return new Offer(
+                ShellWord.of(directory) + " is a place on " + nodes,
+                "sudo lockstep place " + ShellWord.of(directory) + (isOwnName ? "" : " --as=" + ShellWord.of(name))
+                        + selection());
+    }
+
+    /// The option that leads a command to this node from any directory.
+    private String selection() {
+        String folder = cluster.path("folder").asString();
+        Path first = Candidate.usualConfiguration();
+        if (Folders.of(Path.of(folder), first).isEmpty()) {
+            return " --api " + ShellWord.of(node.address().toString());
+        }
+        return Folders.further(first).isEmpty() ? "" : " --folder " + ShellWord.of(folder);
+    }
+}
