@@ -61,7 +61,7 @@ final class UpCommand implements Callable<Integer> {
                 new SetUpAgain(options, config, member.get()).run(false);
             } else {
                 enter(config, seeds, secret);
-                NodeRun.asInstalled(options, config, _ -> {});
+                NodeRun.asInstalled(options, config, PlaceOffers::afterStart);
             }
             return ExitCode.OK;
         } catch (InterruptedException stopped) {
