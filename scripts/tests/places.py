@@ -103,12 +103,44 @@ def placed(name):
     return os.path.realpath(f"own/{name}")
 
 
-def joining(name, *options):
+def joining(name, *options, wrapper=()):
     invitation = lockstep("invite")[1].split("lockstep ")[-1].split()[:3]
     addresses = ["--listen", f"127.0.0.1:{PORT + 2}", "--http", f"127.0.0.1:{PORT + 3}"]
-    return subprocess.Popen([PROGRAM, *invitation, "--folder", name, "--id", name, *addresses, *options], text=True,
+    return subprocess.Popen([*wrapper, PROGRAM, *invitation, "--folder", name, "--id", name, *addresses, *options], text=True,
                             stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,
                             env={**os.environ, "LOCKSTEP_CONFIG": os.path.abspath(f"{name}.toml")})
+
+
+def new_server_is_offered_the_places() -> None:
+    """The new server has mounts and an /etc/fstab of its own, and `apart` is empty there."""
+    odd = os.path.realpath("apart/it's $(touch ran) \x1b[31m\n\u202e")
+    write(f"{odd}/file", "text")
+    assert place(odd, "--as=-odd name")[0] == 0
+    server = ["unshare", "--mount", "sh", "-ec", """mount -t tmpfs none apart; mkdir etc; mount -t tmpfs none etc; mkdir etc/u etc/w
+              mount -t overlay -o lowerdir=/etc,upperdir=etc/u,workdir=etc/w overlay /etc; : >/etc/fstab; exec "$@" """, "sh"]
+    with joining("offered", "--reader", "--writes", wrapper=server) as new:
+        def there(command: str) -> subprocess.CompletedProcess[str]:
+            script = f'cd "$1"; sudo() {{ shift; "$0" "$@"; }}; {command}'
+            return subprocess.run(["nsenter", "--mount", f"--target={new.pid}", "bash", "-c", script, PROGRAM, os.getcwd()],
+                                  env={**os.environ, "LOCKSTEP_CONFIG": os.path.abspath("offered.toml")}, capture_output=True, text=True)
+        try:
+            assert any("done:" in line for line in new.stderr), "the new node has ended"
+            offer = next(line for line in new.stderr if line.startswith("lockstep: "))
+            command = offer.partition("to have it here, too: ")[2]
+            assert command and offer[:-1].isprintable(), offer
+            listed, checked = there("sudo lockstep place"), there("sudo lockstep doctor")
+            assert listed.stdout == "" and offer in listed.stderr, listed
+            assert checked.returncode == 0 and command in checked.stdout, checked
+            assert there("ls apart").stdout == ""
+            typed = there(command)
+            assert typed.returncode == 0 and there("cat apart/*/file").stdout == "text" and not os.path.exists("ran"), typed
+            assert "to have it" not in there("sudo lockstep place").stderr
+        finally:
+            new.terminate()
+            new.communicate()
+    for ending in (("members", "remove", "offered"), ("place", "--remove", odd)):
+        status, said = lockstep(*ending)
+        assert status == 0, said
 
 
 def loose():
@@ -215,7 +247,7 @@ def main():
     with running("setpriv", "--bounding-set=-lease") as home:
         sh(f"mkdir upper work; mount -t overlay -o lowerdir=/etc,upperdir={home}/upper,workdir={home}/work overlay /etc")
         try:
-            run_all(node_without_leases_says_so, preview_of_a_join_counts_ignored_files_apart,
+            run_all(node_without_leases_says_so, preview_of_a_join_counts_ignored_files_apart, new_server_is_offered_the_places,
                     closed_parent_is_refused, lists_of_the_cluster_stay, side_that_wins_opens_nothing_of_the_other,
                     names_in_a_refusal_are_text, place_is_not_moved, directory_made_anew_is_reported_and_mended,
                     purged_directory_is_reported_and_mended, unmounted_place_is_mounted_again_without_a_question,
