@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import assert from 'node:assert/strict';
 import { RealNode } from './node.js';
-import { accessible, base, browser, close, end, look, node, open, pictures, RECORDED_AT, said, test } from './tools.js';
+import { accessible, base, browser, close, end, everywhere, look, node, open, pictures, RECORDED_AT, said, test } from './tools.js';
 import { tasks } from './tasks.js';
 import { workingDay } from './day.js';
 
@@ -93,7 +93,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('the link that a node prints signs one browser in, once', async () => {
+    await test('the link that a node prints signs one browser in, once, for the folders that it was made for', async () => {
         const real = new RealNode();
         try {
             await real.start();
@@ -114,6 +114,37 @@ if (!process.env.BASE) {
             await accessible(other, 'used link');
             await other.goto(new URL('/', link).href);
             await other.getByRole('heading', { name: 'You are not signed in.' }).waitFor();
+
+            await real.addFolder('photos');
+            const moves = async (page, from, to) => {
+                await page.getByRole('button', { name: `Folder: ${from}` }).click();
+                await page.getByRole('link', { name: new RegExp(`/${to}$`) }).click();
+                await page.getByRole('button', { name: `Folder: ${to}` }).waitFor();
+            };
+            const asks = (page, url) => page.request.get(new URL('v1/me', url).href);
+            const all = real.run('dashboard');
+            await mine.goto(all);
+            await moves(mine, 'shared', 'photos');
+            const photos = mine.url();
+            await everywhere(mine, 'two folders');
+            await moves(mine, 'photos', 'shared');
+            await mine.getByRole('button', { name: 'Folder: shared' }).click();
+            await everywhere(mine, 'choice of a folder');
+            assert.equal((await other.goto(all.replace(new URL('/', all).href, photos))).status(), 401);
+
+            // An administrator of one folder gets nothing in the other one, also by a link of their own making.
+            await other.goto(real.run('dashboard', '--name', 'alice'));
+            const made = await other.request.post(new URL('v1/access/link', other.url()).href, { data: { role: 'admin' } });
+            await other.goto((await made.json()).command);
+            assert.equal((await asks(other, photos)).status(), 401);
+            const listed = await other.request.get(new URL('v1/folders', other.url()).href);
+            assert.deepEqual((await listed.json()).folders.map(one => one.url), [other.url()]);
+
+            await other.goto(real.run('dashboard', '--role', 'read', '--all-folders').split(' ').pop());
+            await moves(other, 'photos', 'shared');
+            for (const url of [photos, other.url()]) assert.equal((await (await asks(other, url)).json()).role, 'read');
+            await other.goto(real.address.replace('127.0.0.1', 'localhost'));
+            await moves(other, 'shared', 'photos');
             await Promise.all([mine, other].map(page => page.context().close()));
         } finally {
             await real.stop();

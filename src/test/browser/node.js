@@ -43,11 +43,31 @@ export class RealNode {
         };
         this.address = `http://${this.options.env.LOCKSTEP_HTTP}`;
         this.folder = join(this.#home, 'shared');
-        this.process = spawn(PROGRAM, ['init', '--folder', 'shared'], this.options);
+        await this.#spawn(['init', '--folder', 'shared'], 1);
+    }
+
+    /** Sets up a further folder, and runs both in one process. */
+    async addFolder(name) {
+        await this.#end();
+        const own = {
+            LOCKSTEP_LISTEN: await freeAddress(),
+            LOCKSTEP_HTTP: await freeAddress(),
+            LOCKSTEP_HTTPS: await freeAddress(),
+        };
+        const settings = Object.entries({ ...this.options.env, ...own })
+            .filter(([key]) => /^LOCKSTEP_(ID|LISTEN|HTTP)/.test(key))
+            .flatMap(([key, value]) => [key.replace('LOCKSTEP', '-').replaceAll('_', '-').toLowerCase(), value]);
+        this.options.env = { ...process.env, LOCKSTEP_CONFIG: this.options.env.LOCKSTEP_CONFIG };
+        this.run('init', '--no-start', '--folder', name, ...settings);
+        await this.#spawn(['node'], 2);
+    }
+
+    async #spawn(command, nodes) {
+        this.process = spawn(PROGRAM, command, this.options);
         let said = '';
         for await (const text of this.process.stderr.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
             said += text;
-            if (said.includes(' runs: ')) {
+            if (said.split(' runs: ').length > nodes) {
                 this.process.stderr.resume();
                 return;
             }
@@ -57,14 +77,18 @@ export class RealNode {
 
     /** Runs a command on this node's machine. */
     run(...command) {
-        return execFileSync(PROGRAM, command, { ...this.options, encoding: 'utf8' }).trim();
+        return execFileSync(PROGRAM, command, { ...this.options, encoding: 'utf8', stdio: 'pipe' }).trim();
     }
 
-    async stop() {
+    async #end() {
         if (this.process?.exitCode === null) {
             this.process.kill();
             await once(this.process, 'exit');
         }
+    }
+
+    async stop() {
+        await this.#end();
         rmSync(this.#home, { recursive: true });
     }
 }

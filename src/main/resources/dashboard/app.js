@@ -8,6 +8,7 @@ import { acceptDrops, isUploading, uploads } from './upload.js';
 import { isBusy, progress } from './progress.js';
 import { search as searchFolder } from './folder.js';
 import * as overview from './overview.js';
+import * as folders from './folders.js';
 import * as me from './me.js';
 
 const TITLES = {
@@ -98,6 +99,7 @@ function paint() {
     if (isBack()) {
         if (isIncomplete && !isUploading()) location.reload();
         else go(true);
+        folders.find();
     }
     const verdict = overview.verdict();
     const isSignedOut = state.contact === 'signed out';
@@ -106,6 +108,9 @@ function paint() {
     part('main').className = isSignedOut ? 'overview' : page;
     document.body.classList.toggle('signed-out', isSignedOut);
     part('folder').textContent = isSignedOut ? '' : (state.cluster?.folder ?? '');
+    part('folder').hidden = folders.all.length > 0;
+    part('folders').hidden = isSignedOut || !folders.all.length;
+    if (folders.all.length) render(folders.badge(), part('folders'));
     render(isSignedOut ? nothing : Object.entries(TITLES).map(tab), part('nav'));
     render(
         html`${icon(verdict.tone)}<span
@@ -283,6 +288,7 @@ const keys = () =>
     );
 part('keys').addEventListener('click', keys);
 part('me').addEventListener('click', me.explain);
+part('folders').addEventListener('click', folders.choose);
 
 /** From anywhere on the page into its list, and along it. */
 function move(event) {
@@ -345,6 +351,7 @@ document.querySelector('.skip').addEventListener('click', event => {
     part('main').focus();
 });
 start();
+folders.find();
 go();
 
 // The score moves once a second while it has marks.

@@ -3,6 +3,8 @@ package dev.lockstep.api;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -10,13 +12,17 @@ import java.util.function.Supplier;
 final class AccessResources {
     static final String SIGN_IN = "/login";
 
+    private final FolderPage own;
     private final Access access;
+    private final FolderBoard board;
     private final Supplier<String> home;
     private final DashboardFiles dashboard;
 
     /// @param home URL of this node for browsers
-    AccessResources(Access access, Supplier<String> home, DashboardFiles dashboard) {
-        this.access = access;
+    AccessResources(FolderPage own, FolderBoard board, Supplier<String> home, DashboardFiles dashboard) {
+        this.own = own;
+        this.access = own.access();
+        this.board = board;
         this.home = home;
         this.dashboard = dashboard;
     }
@@ -52,22 +58,52 @@ final class AccessResources {
         call.order(() -> Optional.of(isOpen ? page : page + SIGN_IN.substring(1) + "?link=" + access.link(person)));
     }
 
-    /// Signs in a browser by its link and redirects it to the dashboard, which a proxy may serve below a prefix.
+    private record OpenFolder(String folder, String url, boolean isOwn) {}
+
+    /// Lists the pages that the caller may use: all for a local user, else those that know the session or credential.
+    void folders(ApiCall call) throws IOException {
+        HttpServletRequest request = call.request();
+        List<OpenFolder> folders = board.pages().stream()
+                .filter(page -> !Entrance.needsRole(request)
+                        || Entrance.person(request, page.access()).isPresent())
+                .flatMap(page ->
+                        page
+                                .url(request, own)
+                                .map(url -> new OpenFolder(page.folder(), url, page.equals(own)))
+                                .stream())
+                .toList();
+        call.json(Map.of("folders", folders));
+    }
+
+    /// Signs in a browser by its link and redirects it to the dashboard, which a proxy may serve below a prefix. The
+    /// link may also have secrets of other folders. Each folder accepts only those that it has made, so the browser
+    /// gets no more than by opening their links one by one.
     void signIn(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         HttpServletResponse response = call.response();
-        Optional<String> session =
-                call.parameter("link").filter(_ -> request.isSecure()).flatMap(access::signIn);
-        if (session.isEmpty() && Entrance.person(request, access).isEmpty()) {
+        List<String> links = request.isSecure() ? call.parameters("link") : List.of();
+        if (!signIn(access, links, response) && Entrance.person(request, access).isEmpty()) {
             Entrance.challenge(request, response);
             dashboard.send(DashboardFiles.USED_LINK, call);
             return;
         }
+        for (FolderPage other : board.pages()) {
+            if (!other.equals(own) && other.sharesHost(request, own)) {
+                boolean _ = signIn(other.access(), links, response);
+            }
+        }
+        response.setStatus(HttpServletResponse.SC_SEE_OTHER);
+        response.setHeader("Location", "./");
+    }
+
+    /// @return whether one of the links was valid there
+    private static boolean signIn(Access access, List<String> links, HttpServletResponse response) {
+        Optional<String> session =
+                links.stream().flatMap(link -> access.signIn(link).stream()).findFirst();
         session.ifPresent(secret -> response.addHeader(
                 "Set-Cookie",
                 access.cookie() + "=" + secret + "; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age="
                         + Access.SESSION_LIFE.toSeconds()));
-        response.setStatus(HttpServletResponse.SC_SEE_OTHER);
-        response.setHeader("Location", "./");
+        return session.isPresent();
     }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
 import org.eclipse.jetty.ee11.servlet.ServletHolder;
@@ -51,17 +51,25 @@ public final class ApiServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
 
     private final Server server;
-    private final Address bound;
+    private final FolderBoard board;
+    private final FolderPage page;
     private final ClusterOverview overview;
     private final EventStream events;
     private final Routes routes;
 
-    private ApiServer(Server server, ClusterOverview overview, EventStream events, Routes routes, Address bound) {
+    private ApiServer(
+            Server server,
+            ClusterOverview overview,
+            EventStream events,
+            Routes routes,
+            FolderBoard board,
+            FolderPage page) {
         this.server = server;
         this.overview = overview;
         this.events = events;
         this.routes = routes;
-        this.bound = bound;
+        this.board = board;
+        this.page = page;
     }
 
     /// @param address on loopback
@@ -103,7 +111,12 @@ public final class ApiServer implements AutoCloseable {
         Access access = Access.open(new DurableFiles(), node.state(), InstantSource.system());
         ServletContextHandler context = new ServletContextHandler();
         context.getServletHandler().setDecodeAmbiguousURIs(true);
-        Routes routes = new Routes(node, overview, events, access, board, () -> home(connector, secure, node));
+        FolderPage page = new FolderPage(
+                node.folder().toString(),
+                access,
+                () -> bound(connector),
+                () -> Optional.ofNullable(secure).map(ApiServer::bound));
+        Routes routes = new Routes(node, overview, events, page, board);
         context.addServlet(new ServletHolder(new ApiServlet(node, routes, new Entrance(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
         server.setErrorHandler(new PlainErrors());
@@ -115,7 +128,8 @@ public final class ApiServer implements AutoCloseable {
             throw new IOException("cannot listen on HTTP address " + address + ": " + refused.getMessage(), refused);
         }
         listenLocally(server, node.state(), isFirst, callers, configuration);
-        return new ApiServer(server, overview, events, routes, new Address(address.host(), connector.getLocalPort()));
+        board.add(page);
+        return new ApiServer(server, overview, events, routes, board, page);
     }
 
     private static ServerConnector listen(Server server, Address address, ServerConnector connector) {
@@ -159,14 +173,9 @@ public final class ApiServer implements AutoCloseable {
                 server, 1, 1, AbstractConnectionFactory.getFactories(tls, new CountingConnections(configuration)));
     }
 
-    /// The URL of this node for browsers.
-    private static String home(ServerConnector plain, @Nullable ServerConnector secure, Node node) {
-        if (secure == null) {
-            return "http://" + new Address(plain.getHost(), plain.getLocalPort()) + "/";
-        }
-        boolean isEverywhere = Set.of("0.0.0.0", "::").contains(secure.getHost());
-        String host = isEverywhere ? node.address().host() : secure.getHost();
-        return "https://" + new Address(host, secure.getLocalPort()) + "/";
+    private static Address bound(ServerConnector connector) {
+        // The port is negative once the connector is closed.
+        return new Address(connector.getHost(), Math.max(0, connector.getLocalPort()));
     }
 
     /// Answers errors of the HTTP server and unexpected exceptions by a status and a short reason, without
@@ -198,11 +207,12 @@ public final class ApiServer implements AutoCloseable {
     }
 
     public Address address() {
-        return bound;
+        return page.plain().get();
     }
 
     @Override
     public void close() throws IOException {
+        board.remove(page);
         events.close();
         overview.close();
         try {

@@ -58,9 +58,12 @@ final class Entrance {
         if (route.role() == Role.ANYBODY) {
             return pass(new Person("", Role.ANYBODY));
         }
-        return request.isSecure() || request.getHeader("Authorization") != null
-                ? byRole(request, route)
-                : byLocalUser(request, route);
+        return needsRole(request) ? byRole(request, route) : byLocalUser(request, route);
+    }
+
+    /// Whether a session or credential identifies the sender, and not the kernel.
+    static boolean needsRole(HttpServletRequest request) {
+        return request.isSecure() || request.getHeader("Authorization") != null;
     }
 
     private static Refusal forbidden(String reason) {

@@ -6,12 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The last status of each folder of this process, for the metrics. Each node puts its own, so that a node that hangs
-/// or is closing holds up no request to another one. Thread-safe.
+/// The last status of each folder of this process, for the metrics, and its dashboard. Each node puts its own, so that
+/// a node that hangs or is closing holds up no request to another one. Thread-safe.
 public final class FolderBoard {
     /// A node whose last status is older counts as down.
     private static final Duration AGE_MAX = Duration.ofSeconds(30);
@@ -19,6 +20,7 @@ public final class FolderBoard {
     private final Supplier<List<Listed>> configured;
     private final LongSupplier nanos;
     private final Map<String, Posted> posted = new ConcurrentHashMap<>();
+    private final Map<String, FolderPage> pages = new ConcurrentSkipListMap<>();
 
     /// A folder that this machine has a configuration for.
     ///
@@ -47,6 +49,19 @@ public final class FolderBoard {
 
     public void remove(String folder) {
         posted.remove(folder);
+    }
+
+    void add(FolderPage page) {
+        pages.put(page.folder(), page);
+    }
+
+    void remove(FolderPage page) {
+        pages.remove(page.folder(), page);
+    }
+
+    /// Of the nodes that run, sorted by folder.
+    List<FolderPage> pages() {
+        return List.copyOf(pages.values());
     }
 
     /// All folders if the asked node is the first one that runs, else none: no series is on two ports.

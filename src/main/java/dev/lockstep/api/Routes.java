@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -68,18 +67,13 @@ final class Routes {
     private final List<Route> page = List.of(new Route("GET", "/", ANYBODY, NOTHING, ALLOWED, dashboard::send));
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
 
-    /// @param home URL of this node for browsers
-    Routes(
-            Node node,
-            ClusterOverview overview,
-            EventStream events,
-            Access access,
-            FolderBoard board,
-            Supplier<String> home) {
+    Routes(Node node, ClusterOverview overview, EventStream events, FolderPage own, FolderBoard board) {
         files(new HistoryResources(node), new WriteResources(node.requests()), new PathResources(node));
         changes(node, overview);
         state(new StateResources(node, overview, events, board));
-        orders(new OrderResources(node, overview), new AccessResources(access, home, dashboard));
+        orders(
+                new OrderResources(node, overview),
+                new AccessResources(own, board, () -> own.home(node.address().host()), dashboard));
     }
 
     private void files(HistoryResources reads, WriteResources writes, PathResources paths) {
@@ -152,6 +146,7 @@ final class Routes {
         add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, access::add);
         add("POST", "/v1/access/remove", ADMIN, NOTHING, REFUSED, access::remove);
         add("POST", "/v1/access/link", ADMIN, NOTHING, REFUSED, access::link);
+        add("GET", "/v1/folders", READ, NOTHING, allowed("folders{folder url isOwn}"), access::folders);
         add("GET", AccessResources.SIGN_IN, ANYBODY, NOTHING, ALLOWED, access::signIn);
     }
 

@@ -1,16 +1,27 @@
 package dev.lockstep.cli;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "dashboard",
-        description = "Print the address of the dashboard. If other machines can reach it, the address also"
-                + " signs in one browser, once, within five minutes.")
+        description =
+                "Print the address of the dashboard. If other machines can reach it, the address also"
+                        + " signs in one browser, once, within five minutes: for all folders of this server, or for one with --folder, --role or --name.")
 final class DashboardCommand implements Callable<Integer> {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -31,26 +42,82 @@ final class DashboardCommand implements Callable<Integer> {
 
     @Option(
             names = "--all-folders",
-            description = "Print a line for each folder of this server: its path and the address.")
+            description =
+                    "Print a line for each folder of this server: its path and an address that signs in for all of them.")
     private boolean isForAll;
+
+    @Spec
+    private @Nullable CommandSpec command;
+
+    /// @param secret empty if the folder has no address for other machines, and so no sign-in
+    private record Link(String folder, String page, String secret) {}
 
     @Override
     public Integer call() throws InterruptedException {
-        String body = ApiClient.json(Map.of("role", role, "name", name));
-        if (!isForAll) {
-            return api.order(LINK, body, TIMEOUT, "");
+        List<Link> links = new ArrayList<>();
+        int code = api.run(node -> add(node, links));
+        if (isForAll
+                || (!isForSomebodyElse()
+                        && links.stream().anyMatch(link -> !link.secret().isEmpty()))) {
+            for (ApiOptions other : api.ofAllFolders().stream().skip(1).toList()) {
+                int ofOther = other.run(node -> add(node, links));
+                code = isForAll ? ExitCode.worse(code, ofOther) : code;
+            }
         }
-        int code = ExitCode.OK;
-        for (ApiOptions one : api.ofAllFolders()) {
-            code = ExitCode.worse(code, one.run(node -> {
-                String link = ApiClient.parse(node.post(LINK, body, TIMEOUT))
-                        .path("command")
-                        .asString();
-                System.out.println(
-                        ApiClient.parse(node.get("/v1/status")).path("folder").asString() + "  " + link);
-                return ExitCode.OK;
-            }));
+        if (isForAll) {
+            links.forEach(link -> System.out.println(link.folder() + "  " + address(link, links)));
+        } else if (!links.isEmpty()) {
+            System.out.println(address(links.getFirst(), links));
+            links.stream()
+                    .skip(1)
+                    .forEach(link -> NodeRun.tell(
+                            link.secret().isEmpty()
+                                    ? link.folder()
+                                            + " has no https address, so other machines cannot open its page; see docs/folders.md"
+                                    : "the link also signs in for " + link.folder()));
         }
         return code;
+    }
+
+    /// Such a link is handed on, so it covers further folders only on request.
+    private boolean isForSomebodyElse() {
+        ParseResult typed = Objects.requireNonNull(command).commandLine().getParseResult();
+        return typed.hasMatchedOption("--role") || typed.hasMatchedOption("--name");
+    }
+
+    private int add(ApiClient node, List<Link> links) throws IOException {
+        String link;
+        try {
+            link = ApiClient.parse(node.post(LINK, ApiClient.json(Map.of("role", role, "name", name)), TIMEOUT))
+                    .path("command")
+                    .asString();
+        } catch (ApiClient.Refused refused) {
+            if (isForAll) {
+                throw refused;
+            }
+            NodeRun.tell(String.valueOf(refused.getMessage()));
+            return ExitCode.FAILED;
+        }
+        // The first folder's link does not wait for the status of a busy node.
+        String folder = isForAll || !links.isEmpty()
+                ? ApiClient.parse(node.get("/v1/status")).path("folder").asString()
+                : "";
+        int query = link.indexOf('?');
+        links.add(
+                query < 0
+                        ? new Link(folder, link, "")
+                        : new Link(folder, link.substring(0, query), link.substring(query + 1)));
+        return ExitCode.OK;
+    }
+
+    /// Its own secret comes first, because a node of an older build reads only that one.
+    private static String address(Link own, List<Link> all) {
+        return own.secret().isEmpty()
+                ? own.page()
+                : Stream.concat(Stream.of(own), all.stream())
+                        .map(Link::secret)
+                        .filter(secret -> !secret.isEmpty())
+                        .distinct()
+                        .collect(Collectors.joining("&", own.page() + "?", ""));
     }
 }
