@@ -126,6 +126,8 @@ if (!process.env.BASE) {
             await mine.goto(all);
             await moves(mine, 'shared', 'photos');
             const photos = mine.url();
+            await mine.getByRole('link', { name: 'Nodes', exact: true }).click();
+            await mine.locator('main.nodes').waitFor();
             await everywhere(mine, 'two folders');
             await moves(mine, 'photos', 'shared');
             await mine.getByRole('button', { name: 'Folder: shared' }).click();

@@ -1,5 +1,6 @@
 // The frame around the screens: addresses, keys, search, theme.
 import { html, nothing, render } from './lit-html.js';
+import { get } from './api.js';
 import { directoryOf, link, moment, size, versionsLink } from './format.js';
 import { icon, name } from './parts.js';
 import { close, closeButton, drawDialog, open as openDialog, say } from './dialog.js';
@@ -8,7 +9,6 @@ import { acceptDrops, isUploading, uploads } from './upload.js';
 import { isBusy, progress } from './progress.js';
 import { search as searchFolder } from './folder.js';
 import * as overview from './overview.js';
-import * as folders from './folders.js';
 import * as me from './me.js';
 
 const TITLES = {
@@ -95,11 +95,16 @@ function isBack() {
     return wasAway && contact === 'here';
 }
 
+const findFolders = () =>
+    get('v1/folders')
+        .then(async ({ folders }) => folders.length > 1 && (await import('./folders.js')).offer(folders))
+        .catch(() => {});
+
 function paint() {
     if (isBack()) {
         if (isIncomplete && !isUploading()) location.reload();
         else go(true);
-        folders.find();
+        findFolders();
     }
     const verdict = overview.verdict();
     const isSignedOut = state.contact === 'signed out';
@@ -108,9 +113,6 @@ function paint() {
     part('main').className = isSignedOut ? 'overview' : page;
     document.body.classList.toggle('signed-out', isSignedOut);
     part('folder').textContent = isSignedOut ? '' : (state.cluster?.folder ?? '');
-    part('folder').hidden = folders.all.length > 0;
-    part('folders').hidden = isSignedOut || !folders.all.length;
-    if (folders.all.length) render(folders.badge(), part('folders'));
     render(isSignedOut ? nothing : Object.entries(TITLES).map(tab), part('nav'));
     render(
         html`${icon(verdict.tone)}<span
@@ -288,7 +290,6 @@ const keys = () =>
     );
 part('keys').addEventListener('click', keys);
 part('me').addEventListener('click', me.explain);
-part('folders').addEventListener('click', folders.choose);
 
 /** From anywhere on the page into its list, and along it. */
 function move(event) {
@@ -351,7 +352,7 @@ document.querySelector('.skip').addEventListener('click', event => {
     part('main').focus();
 });
 start();
-folders.find();
+findFolders();
 go();
 
 // The score moves once a second while it has marks.

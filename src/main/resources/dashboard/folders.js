@@ -1,36 +1,35 @@
-// The other folders of this server, each of which has a page of its own.
-import { html, nothing } from './lit-html.js';
+// Leads to the other folders of this server, each of which has a page of its own. Loaded only if there are several.
+import { html, nothing, render } from './lit-html.js';
 import { get } from './api.js';
-import { closeButton, open } from './dialog.js';
+import { attempt, closeButton, open } from './dialog.js';
 import { icon, name } from './parts.js';
-import { draw } from './state.js';
-
-/** `{folder, url, isOwn}` of those that this browser may open; empty unless there are several. */
-export let all = [];
-
-export async function find() {
-    const { folders } = await get('v1/folders').catch(() => ({ folders: all }));
-    const own = folders.find(one => one.isOwn);
-    // Through a proxy, or a tunnel from another port, the addresses that the server knows lead elsewhere.
-    const isDirect = own && new URL(own.url).href === location.origin + location.pathname;
-    all = isDirect && folders.length > 1 ? folders : [];
-    draw();
-}
-
-export const badge = () =>
-    html`${icon('files')}<span><span class="unseen">Folder: </span>${name(all.find(one => one.isOwn).folder.split('/').pop())}</span>`;
 
 const row = ({ folder, url, isOwn }) =>
     html`<li><a data-row href=${url}>${name(folder)}${isOwn ? html`<small>this page</small>` : nothing}</a></li>`;
 
-export function choose() {
+async function choose() {
+    const { folders } = await get('v1/folders');
     open(
         () =>
             html`<h2 id="dialog-title">Folders of this server</h2>
                 <ol class="found">
-                    ${all.map(row)}
+                    ${folders.map(row)}
                 </ol>
                 <p class="acts">${closeButton}</p>`,
     );
-    find();
+}
+
+const button = Object.assign(document.createElement('button'), { id: 'folders', className: 'quiet' });
+button.addEventListener('click', () => attempt(choose));
+
+/** Shows the button in place of the folder's path. */
+export function offer(folders) {
+    const own = folders.find(one => one.isOwn);
+    // Through a proxy, or a tunnel from another port, the addresses that the server knows lead elsewhere.
+    if (!own || new URL(own.url).href !== location.origin + location.pathname) return;
+    const label = html`<span class="unseen">Folder: </span>${name(own.folder.split('/').pop())}`;
+    render(html`${icon('files')}<span>${label}</span>`, button);
+    const path = document.getElementById('folder');
+    path.hidden = true;
+    path.after(button);
 }
