@@ -58,7 +58,7 @@ public record NodeStatus(
         List<PathProblem> unreadable,
         List<PathProblem> unsupported,
         String ownersUnset,
-        List<Place> places,
+        List<OwnPlace> places,
         List<LoosePlace> loosePlaces,
         @Nullable String noLeases,
         List<String> misfits,

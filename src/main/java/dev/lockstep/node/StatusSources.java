@@ -82,7 +82,7 @@ record StatusSources(
                 PathProblem.of(folder.unreadable()),
                 ignoreCheck.after(PathProblem.of(folder.unsupported())),
                 folder.ownersUnset(),
-                places.stream().map(Place::of).toList(),
+                places.stream().map(OwnPlace::of).toList(),
                 LoosePlace.of(places),
                 noLeases.orElse(null),
                 port.misfits(),

@@ -5,7 +5,7 @@ import dev.lockstep.folder.Errno;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Digest;
 import dev.lockstep.node.NodeStatus;
-import dev.lockstep.node.Place;
+import dev.lockstep.node.OwnPlace;
 import dev.lockstep.verify.PathProblem;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -64,7 +64,7 @@ final class OwnReport {
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
                 .addAllFailingHooks(failingHooks);
-        for (Place place : status.places()) {
+        for (OwnPlace place : status.places()) {
             report.addPlaces(Wire.NodeReport.Place.newBuilder()
                     .setDirectory(place.directory())
                     .setName(place.name()));
