@@ -1,0 +1,136 @@
+# shellcheck shell=bash
+# Machines that can run a container engine, for a script that root runs on a host with cgroup v1. The script sets $root to the
+# checkout, sources this file and calls `isolate "$@"`. The machines' system is the one that .ci/install-docker has unpacked.
+#
+#   start_machine NAME      on the one bridge, which has no way out; the first is 192.0.2.11, the next 192.0.2.12
+#   on NAME COMMAND...      runs it there, in /srv
+#   start_docker NAME       its engine, with the image debian:bookworm-slim
+#
+# $machines/NAME/srv is the machine's /srv. Everything ends, and is deleted, with the script.
+
+systems=${root:?}/target/docker
+# Nothing listens there, so an unknown name fails at once.
+gateway=192.0.2.1
+declare -A first_process
+
+# Prints the directory of this process's cgroup in each hierarchy. The machines stay below them, and so within their limits.
+own_cgroups() {
+  local controllers path
+  while IFS=: read -r _ controllers path; do
+    [ -z "$controllers" ] || echo "/sys/fs/cgroup/${controllers#name=}$path"
+  done </proc/self/cgroup
+}
+
+# enter_cgroup NAME: moves this shell into a new child of each of its cgroups.
+enter_cgroup() {
+  local parent
+  for parent in $(own_cgroups); do
+    mkdir -p "$parent/$1"
+    if [ -e "$parent/cpuset.cpus" ]; then
+      cp "$parent"/cpuset.{cpus,mems} "$parent/$1"
+    fi
+    echo 0 >"$parent/$1/cgroup.procs"
+  done
+}
+
+remove_machines() {
+  local parent
+  for parent in $(own_cgroups); do
+    [ ! -d "$parent/${machines##*/}" ] || find "$parent/${machines##*/}" -depth -type d -delete
+  done
+  rm -rf -- "${machines:?}"
+}
+
+# Runs the script again as the first process of new namespaces: when it ends, the kernel ends all that it has started.
+isolate() {
+  if [ "$$" = 1 ]; then
+    ip link add switch up type bridge
+    ip address add "$gateway/24" dev switch
+    return
+  fi
+  if [[ ! -e $systems/.complete || ! -d /sys/fs/cgroup/devices ]]; then
+    echo "this needs cgroup v1, and what .ci/install-docker unpacks" >&2
+    exit 1
+  fi
+  machines=$(mktemp -d "${TMPDIR:-/tmp}/lockstep-machines.XXXXXX")
+  export machines
+  trap remove_machines EXIT
+  trap 'pkill -KILL --parent "$!"; wait; exit 143' INT TERM
+  (
+    enter_cgroup "${machines##*/}"
+    exec unshare --net --pid --mount-proc --kill-child "$0" "$@"
+  ) &
+  wait "$!"
+  exit
+}
+
+# await WHAT COMMAND...
+await() {
+  local what=$1 limit=$((SECONDS + 180))
+  shift
+  until "$@" >/dev/null 2>&1; do
+    if ((SECONDS > limit)); then
+      echo "FAIL  waited for three minutes: $what"
+      "$@"
+      exit 1
+    fi
+    sleep 0.3
+  done
+}
+
+# boot NAME SYSTEM: the first process of a machine, in its directory and its new namespaces.
+boot() {
+  local controllers device
+  mount -t overlay -o "lowerdir=$2,upperdir=changes,workdir=overlay" overlay root
+  # An engine's overlays cannot be on an overlay.
+  mount --bind lib root/var/lib
+  mount --bind srv root/srv
+  cd root || exit
+  mount -t tmpfs -o mode=755 tmpfs dev
+  for device in full null random tty urandom zero; do
+    cp -a "/dev/$device" dev
+  done
+  mkdir dev/shm
+  ln -s /proc/self/fd dev/fd
+  # Of the kernel's settings, only those of the network are the machine's own. An engine would change others.
+  mount -t proc proc proc
+  mount --bind -o ro proc/sys proc/sys
+  mount --bind -o rw /proc/sys/net proc/sys/net
+  mount -t sysfs -o ro sysfs sys
+  mount -t tmpfs tmpfs sys/fs/cgroup
+  while IFS=: read -r _ controllers _; do
+    [ -z "$controllers" ] || mount --mkdir -t cgroup -o "$controllers" cgroup "sys/fs/cgroup/${controllers#name=}"
+  done </proc/self/cgroup
+  hostname "$1"
+  pivot_root . opt
+  exec /bin/sh -c 'umount --lazy /opt && mount --make-rshared / && touch /srv/.booted && exec tini-static sleep infinity'
+}
+
+start_machine() {
+  local home=$machines/$1 address=${gateway%.*}.$((11 + ${#first_process[@]}))
+  mkdir -p "$home"/{changes/etc,lib,overlay,root,srv}
+  echo "nameserver $gateway" >"$home/changes/etc/resolv.conf"
+  printf '127.0.0.1 localhost\n%s %s\n' "$address" "$1" >"$home/changes/etc/hosts"
+  (
+    enter_cgroup "$1"
+    cd "$home" || exit
+    exec unshare --cgroup --ipc --mount --net --uts --pid --fork bash -euc "$(declare -f boot); boot \"\$@\"" boot "$1" "$systems/machine"
+  ) &
+  await "$1 has booted" test -e "$home/srv/.booted"
+  first_process[$1]=$(pgrep --parent "$!")
+  ip link add "$1" up master switch type veth peer eth0 netns "${first_process[$1]}"
+  on "$1" sh -ec "ip link set lo up; ip link set eth0 up; ip address add $address/24 dev eth0"
+}
+
+on() (
+  enter_cgroup "$1"
+  exec nsenter --all --target "${first_process[$1]}" \
+    env --ignore-environment --chdir=/srv HOME=/root PATH=/usr/sbin:/usr/bin "${@:2}"
+)
+
+start_docker() {
+  on "$1" dockerd >"$machines/$1/docker.log" 2>&1 &
+  await "the engine of $1 answers" on "$1" docker info
+  tar --create --directory "$systems/base" . |
+    on "$1" docker import --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' - debian:bookworm-slim >/dev/null
+}
