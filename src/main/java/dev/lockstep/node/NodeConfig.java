@@ -220,7 +220,10 @@ public record NodeConfig(
     }
 
     private void checkAddresses() throws InvalidConfiguration {
-        requireLoopback("the HTTP address", http, "the API has no credentials yet");
+        requireLoopback(
+                "the HTTP address",
+                http,
+                "it has no TLS; for other machines and containers, use --https 0.0.0.0:9443 with --https-certificate and --https-key");
         if (hasKeys()) {
             checkOwnAddress();
         } else {

@@ -18,12 +18,21 @@ final class NativeLibrary {
     static synchronized void load(Path directory) throws IOException {
         Path named = Files.createDirectories(directory.resolve("native"));
         Path beside = library().resolveSibling(Environment.getJniLibraryFileName("rocksdb"));
-        if (Files.isRegularFile(beside)) {
-            link(named, beside);
-            RocksDB.loadLibrary(List.of(named.toString()));
-        } else {
-            NativeLibraryLoader.getInstance().loadLibrary(named.toString());
-            RocksDB.loadLibrary();
+        try {
+            if (Files.isRegularFile(beside)) {
+                link(named, beside);
+                RocksDB.loadLibrary(List.of(named.toString()));
+            } else {
+                NativeLibraryLoader.getInstance().loadLibrary(named.toString());
+                RocksDB.loadLibrary();
+            }
+        } catch (UnsatisfiedLinkError unloadable) {
+            String reason = String.valueOf(unloadable.getMessage());
+            throw new IOException(
+                    reason.contains("libstdc++")
+                            ? "the C++ library of this system is missing or too old: install libstdc++ (libstdc++6 on Debian)"
+                            : "cannot load the library of RocksDB: " + reason,
+                    unloadable);
         }
         // Once the file is mapped, its name is not needed.
         try (var files = Files.newDirectoryStream(named)) {
