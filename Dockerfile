@@ -19,6 +19,6 @@ ENV LOCKSTEP_FOLDER=/srv/shared
 VOLUME /srv
 EXPOSE 8001
 # Healthy while the node answers, also without a majority: Swarm would end the nodes that the others wait for.
-HEALTHCHECK --start-period=5m CMD lockstep members > /dev/null || exit 1
+HEALTHCHECK --start-period=5m --interval=10s --retries=9 CMD lockstep members > /dev/null || exit 1
 ENTRYPOINT ["container.sh"]
 CMD ["node"]

@@ -56,7 +56,7 @@ arrived() { node "$1" sync --from-all /srv/shared; }
 
 addresses() { docker compose exec node1 getent hosts node1 node2 node3; }
 
-has_three_voters() { [ "$(node 1 members | grep -cE '^node[123] .*(leader|follower)')" = 3 ]; }
+has_three_voters() { [ "$(node 1 members | grep -c '^node[123] .* votes ')" = 3 ]; }
 
 start_machine host
 start_docker host

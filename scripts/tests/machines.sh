@@ -11,7 +11,7 @@
 systems=${root:?}/target/docker
 # Nothing listens there, so an unknown name fails at once.
 gateway=192.0.2.1
-declare -A first_process
+declare -A first_process=()
 
 # Prints the directory of this process's cgroup in each hierarchy. The machines stay below them, and so within their limits.
 own_cgroups() {
