@@ -128,14 +128,14 @@ check "the containers are killed" '.*' docker compose kill
 # --- invitations ---
 
 check "the page's commands for invitations set a node up" '.*' follow 'With invitations instead of a secret'
-docker run --detach --name b --hostname b --network lockstep --env LOCKSTEP_LISTEN=b:8001 --volume b:/srv lockstep >/dev/null
-await "a answers" docker exec a lockstep members
-read -ra invitation < <(docker exec a lockstep invite)
-check "its first invitation names it" 'lockstep join a:8001 .*' echo "${invitation[*]}"
-check "b joins" '.*' docker exec b "${invitation[@]}" --no-start
-docker exec a sh -c 'echo hello >/srv/shared/greeting'
-await "b has the file of a" docker exec b grep hello /srv/shared/greeting
-docker kill a b >/dev/null
+docker run --detach --name web2 --hostname web2 --network lockstep --env LOCKSTEP_LISTEN=web2:8001 --volume web2:/srv lockstep >/dev/null
+await "web1 answers" docker exec web1 lockstep members
+read -ra invitation < <(docker exec web1 lockstep invite)
+check "its first invitation names it" 'lockstep join web1:8001 .*' echo "${invitation[*]}"
+check "web2 joins" '.*' docker exec web2 "${invitation[@]}" --no-start
+docker exec web1 sh -c 'echo hello >/srv/shared/greeting'
+await "web2 has the file of web1" docker exec web2 grep hello /srv/shared/greeting
+docker kill web1 web2 >/dev/null
 
 # --- arm64 ---
 
@@ -151,6 +151,6 @@ check "its native libraries are for AArch64" '( +183\s?)+' find "$checkout/arm" 
 
 line='lockstep: [^[:cntrl:]]*'
 check "an API for all addresses is refused with a way out" "$line--https[^[:cntrl:]]*" \
-  fails docker run --rm --volume c:/srv lockstep init --http 0.0.0.0:9001
+  fails docker run --rm --volume open:/srv lockstep init --http 0.0.0.0:9001
 check "without libstdc++, one line says so" "(${line}.)?${line}install libstdc[^[:cntrl:]]*" \
-  fails docker run --rm --cap-add LEASE --volume d:/srv --entrypoint sh lockstep -c 'rm /usr/lib/*/libstdc++*; lockstep init'
+  fails docker run --rm --cap-add LEASE --volume bare:/srv --entrypoint sh lockstep -c 'rm /usr/lib/*/libstdc++*; lockstep init'
