@@ -72,7 +72,7 @@
     <copy todir="${home}/share">
       <fileset dir="src/main/resources" includes="lockstep.toml"/>
       <fileset dir="src/dist" includes="*.service"/>
-      <fileset dir="." includes="docs/**,monitoring/alerts.yaml,monitoring/grafana.json"/>
+      <fileset dir="." includes="docs/**,deploy/**,monitoring/alerts.yaml,monitoring/grafana.json"/>
     </copy>
   </target>
 
@@ -116,7 +116,7 @@
         <data type="file" src="${home}/share/lockstep.fish" dst="usr/share/fish/vendor_completions.d/lockstep.fish"/>
         <data type="file" src="${dist}/lockstep.1.gz" dst="usr/share/man/man1/lockstep.1.gz"/>
         <data type="file" src="LICENSE" dst="usr/share/doc/lockstep/copyright"/>
-        <data type="directory" src="${home}/share" includes="docs/**,monitoring/**">
+        <data type="directory" src="${home}/share" includes="docs/**,deploy/**,monitoring/**">
           <mapper type="perm" prefix="usr/share/doc/lockstep"/>
         </data>
       </deb>

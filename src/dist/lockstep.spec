@@ -28,7 +28,7 @@ install -D -m 644 "$home/share/lockstep.bash" %{buildroot}/usr/share/bash-comple
 install -D -m 644 "$home/share/lockstep.zsh" %{buildroot}/usr/share/zsh/site-functions/_lockstep
 install -D -m 644 "$home/share/lockstep.fish" %{buildroot}/usr/share/fish/vendor_completions.d/lockstep.fish
 install -D -m 644 -t %{buildroot}/usr/share/man/man1 "$home/share/lockstep.1"
-mv "$home/LICENSE" "$home/share/docs" "$home/share/monitoring" %{buildroot}/usr/share/doc/lockstep
+mv "$home/LICENSE" "$home/share/docs" "$home/share/deploy" "$home/share/monitoring" %{buildroot}/usr/share/doc/lockstep
 rm -r "$home/share"
 
 %pre

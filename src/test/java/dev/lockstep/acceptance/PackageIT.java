@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// From a checkout that was never built to packages that servers install.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the second one uses what the first has compiled
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // each uses what the one before has built
 final class PackageIT {
     @TempDir
     private static Path checkout;
@@ -32,5 +32,15 @@ final class PackageIT {
         Scripts.assumeInstalled("rpmbuild", "openssl", "curl");
         assumeTrue(Files.exists(Scripts.ROOT.resolve("target/debian/.complete")), ".ci/install makes the Debian");
         Scripts.run("package.sh", checkout.toString());
+    }
+
+    @Test
+    @Order(3)
+    void ansibleAndCloudInitSetServersUp() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.assumeInstalled("ansible-playbook", "ansible-lint", "ssh");
+        assumeTrue(
+                Files.exists(Scripts.ROOT.resolve("target/debian-managed/.complete")), ".ci/install makes the Debian");
+        Scripts.run("automation.sh", checkout.toString());
     }
 }

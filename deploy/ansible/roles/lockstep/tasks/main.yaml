@@ -1,0 +1,91 @@
+---
+- name: Require a package and a secret
+  ansible.builtin.assert:
+    that:
+      - lockstep_package is defined
+      - lockstep_secret | default('') | length >= 32
+    fail_msg: Set lockstep_package to a .deb or its URL, and lockstep_secret to 32 random characters or more.
+    quiet: true
+
+- name: Copy the package
+  ansible.builtin.copy:
+    src: "{{ lockstep_package }}"
+    dest: /var/cache/lockstep.deb
+    mode: "644"
+  when: "'://' not in lockstep_package"
+
+- name: Download the package
+  ansible.builtin.get_url:
+    url: "{{ lockstep_package }}"
+    checksum: "{{ lockstep_checksum }}"
+    force: "{{ not lockstep_checksum }}"
+    dest: /var/cache/lockstep.deb
+    mode: "644"
+  when: "'://' in lockstep_package"
+
+- name: Compare it with the installed version
+  ansible.builtin.apt:
+    deb: /var/cache/lockstep.deb
+  check_mode: true
+  # A dry run has not brought the package.
+  when: not ansible_check_mode
+  register: lockstep_version
+
+- name: Find out whether a node runs
+  ansible.builtin.systemd:
+    name: lockstep
+  when: lockstep_version is changed
+  register: lockstep_service
+
+- name: Install it where no node runs
+  ansible.builtin.apt:
+    deb: /var/cache/lockstep.deb
+  when: lockstep_version is changed and lockstep_service.status.ActiveState != 'active'
+
+# Each item is included for one server, and Ansible runs the includes in turn.
+- name: Upgrade the others, one after the other
+  ansible.builtin.include_tasks: upgrade.yaml
+  loop: "{{ [inventory_hostname] }}"
+  when: lockstep_version is changed and lockstep_service.status.ActiveState == 'active'
+
+- name: Make the directory of the secret
+  ansible.builtin.file:
+    path: /etc/lockstep
+    state: directory
+    mode: "755"
+
+- name: Place the secret
+  ansible.builtin.copy:
+    content: "{{ lockstep_secret }}\n"
+    dest: /etc/lockstep/secret
+    owner: root
+    mode: "600"
+  no_log: true
+  diff: false
+
+# In the background: founding needs all servers at once, however few forks Ansible has.
+- name: Start lockstep up
+  ansible.builtin.command:
+    argv: "{{ ['lockstep', 'up'] + lockstep_options.items() | map('join', '=') | map('regex_replace', '^', '--') | list }}"
+  vars:
+    lockstep_usual:
+      folder: "{{ lockstep_folder }}"
+      with: "{{ lockstep_with | join(',') }}"
+      secret-file: /etc/lockstep/secret
+      timeout: "{{ lockstep_timeout }}"
+    lockstep_options: "{{ lockstep_usual | combine(lockstep_settings) }}"
+  async: "{{ 2 * lockstep_timeout | int }}"
+  poll: 0
+  changed_when: false
+  when: not ansible_check_mode
+  register: lockstep_job
+
+- name: Wait until the server is a member and its node runs
+  ansible.builtin.async_status:
+    jid: "{{ lockstep_job.ansible_job_id }}"
+  until: lockstep_up.finished
+  retries: "{{ lockstep_timeout }}"
+  delay: 2
+  changed_when: "lockstep_up.finished and 'nothing changed: ' not in lockstep_up.stderr | default('')"
+  when: not ansible_check_mode
+  register: lockstep_up

@@ -1,0 +1,13 @@
+#cloud-config
+# The same user data for every server: docs/automation.md. Fill in SECRET, URL and SHA256, and the names after --with.
+write_files:
+  - path: /etc/lockstep/secret
+    permissions: "0600"
+    content: |
+      SECRET
+runcmd:
+  - set -e
+  - curl --fail --silent --show-error --location --retry 10 --retry-connrefused --output /var/cache/lockstep.deb 'URL'
+  - echo 'SHA256  /var/cache/lockstep.deb' | sha256sum --check
+  - apt-get install --yes --option DPkg::Lock::Timeout=300 /var/cache/lockstep.deb
+  - lockstep up --folder /srv/shared --with server1,server2,server3 --secret-file /etc/lockstep/secret
