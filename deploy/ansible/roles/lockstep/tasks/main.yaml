@@ -34,7 +34,6 @@
 - name: Find out whether a node runs
   ansible.builtin.systemd:
     name: lockstep
-  when: lockstep_version is changed
   register: lockstep_service
 
 - name: Install it where no node runs
