@@ -17,7 +17,7 @@ url=http://10.0.0.254:8000/next.deb
 
 # Runs a command on the control machine, which reaches nothing but the servers.
 control() {
-  ip netns exec "$name" env --chdir "$work/ansible" HOME="$work" LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=true \
+  ip netns exec "$name" env --chdir "$work/ansible" HOME="$work" LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=true ANSIBLE_REMOTE_USER=root \
     ANSIBLE_SSH_ARGS="-F $work/ssh -o ControlMaster=auto -o ControlPersist=5m" "$@" </dev/null 2>&1 | tee "$work/answer" | sed '/^$/d; s/^/         /'
   return "${PIPESTATUS[0]}"
 }
@@ -55,7 +55,6 @@ deliver() {
   server "$1"
 }
 
-says() { inside "$1" "lockstep status | grep -qF '$2'"; }
 service() { inside "$1" systemctl show -P "$2" lockstep; }
 is_upgraded() { inside "$1" 'dpkg-query -W lockstep | grep -q +next'; }
 
@@ -166,7 +165,5 @@ wait_for "the others have its last file" inside 1 grep -q last /srv/shared/last.
 check "it can be repeated" on 2 lockstep leave
 check "that changes nothing" grep -q "^lockstep: nothing changed" "$work/answer"
 on 2 lockstep up --folder /srv/shared --with server1 --secret-file /etc/lockstep/secret && check "it stays out" false
-on 1 lockstep status
-on 1 lockstep members --json
-wait_for "a reader takes its seat" says 1 "3 servers"
+wait_for "a reader takes its seat" inside 1 '[ "$(lockstep members | grep -v server2 | grep -c " votes ")" = 3 ]'
 say "everything held"
