@@ -43,4 +43,13 @@ final class PackageIT {
                 Files.exists(Scripts.ROOT.resolve("target/debian-managed/.complete")), ".ci/install makes the Debian");
         Scripts.run("automation.sh", checkout.toString());
     }
+
+    @Test
+    @Order(4)
+    void theImageRunsInDocker() throws Exception {
+        Scripts.assumeRoot();
+        assumeTrue(Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install unpacks Docker");
+        assumeTrue(Files.exists(Path.of("/sys/fs/cgroup/devices")), "the machines of this test need cgroup v1");
+        Scripts.run("docker.sh", checkout.toString());
+    }
 }
