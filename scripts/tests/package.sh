@@ -108,6 +108,16 @@ inside 1 'echo LOCKSTEP_JAVA_OPTS=-XX:AOTMode=on >/etc/default/lockstep'
 page 1 lockstep config check
 page 1 systemctl restart lockstep
 check "the cache of nodes fits" inside 1 'systemctl is-active --quiet lockstep'
+pid=$(inside 1 systemctl show -P MainPID lockstep)
+inside 1 'cp /etc/lockstep/lockstep.toml unchanged && echo "history-age = \"400d\"" >>/etc/lockstep/lockstep.toml'
+page 1 systemctl reload lockstep
+wait_for "the journal names the setting" inside 1 'journalctl --unit lockstep | grep -q "apply now: history-age"'
+inside 1 'echo "undone-age = \"long\"" >>/etc/lockstep/lockstep.toml'
+on 1 systemctl reload lockstep && check "a reload with a mistake fails" false
+check "the node runs on" test "$(inside 1 systemctl show -P MainPID lockstep)" = "$pid"
+inside 1 'cp unchanged /etc/lockstep/lockstep.toml'
+on 1 lockstep renew-key
+check "also with a new key" test "$(inside 1 systemctl show -P MainPID lockstep)" = "$pid"
 
 check "documentation, alert rules and the role are installed" inside 1 \
   'cd /usr/share/doc/lockstep && test -s docs/monitor.md && test -s monitoring/alerts.yaml && test -s monitoring/grafana.json \

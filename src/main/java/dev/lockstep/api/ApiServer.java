@@ -108,11 +108,11 @@ public final class ApiServer implements AutoCloseable {
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         ClusterOverview overview = new ClusterOverview(node, InstantSource.system());
         EventStream events = new EventStream(node, overview);
-        Access access = Access.open(new DurableFiles(), node.state(), InstantSource.system());
+        Access access = Access.open(new DurableFiles(), node.config().state(), InstantSource.system());
         ServletContextHandler context = new ServletContextHandler();
         context.getServletHandler().setDecodeAmbiguousURIs(true);
         FolderPage page = new FolderPage(
-                node.folder().toString(),
+                node.config().folder().toString(),
                 access,
                 () -> bound(connector),
                 () -> Optional.ofNullable(secure).map(ApiServer::bound));
@@ -127,7 +127,7 @@ public final class ApiServer implements AutoCloseable {
             overview.close();
             throw new IOException("cannot listen on HTTP address " + address + ": " + refused.getMessage(), refused);
         }
-        listenLocally(server, node.state(), isFirst, callers, configuration);
+        listenLocally(server, node.config().state(), isFirst, callers, configuration);
         board.add(page);
         return new ApiServer(server, overview, events, routes, board, page);
     }

@@ -6,6 +6,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.OwnerConversion;
 import dev.lockstep.overview.ClusterOverview;
+import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.verify.Barrier;
 import dev.lockstep.verify.DeepState;
 import dev.lockstep.verify.GatherReport;
@@ -108,7 +109,25 @@ final class OrderResources {
         });
     }
 
+    void reload(ApiCall call) throws IOException {
+        try {
+            call.json(node.config().tuning().reload());
+        } catch (InvalidConfiguration mistake) {
+            call.error(
+                    HttpServletResponse.SC_UNPROCESSABLE_CONTENT,
+                    mistake.getMessage() + "; all settings stay as they were");
+        }
+    }
+
     // --- members ---
+
+    void renewKey(ApiCall call) throws IOException, InterruptedException {
+        boolean hasSecret = node.config().secret().isPresent();
+        call.report(() -> new Responses.Renewal(node.members()
+                .renewal()
+                .order(hasSecret, node.checks().holders())
+                .value()));
+    }
 
     void invite(ApiCall call) throws IOException, InterruptedException {
         call.order(() -> Optional.of(node.members().invite()));

@@ -43,6 +43,9 @@ public final class Responses {
     /// @param owners `names` or `numbers`
     public record OwnerKind(String owners) {}
 
+    /// @param store id of the node with its new key
+    public record Renewal(String store) {}
+
     public record Credentials(List<Granted> access) {}
 
     public record Granted(String name, String role) {}

@@ -134,12 +134,14 @@ final class Routes {
         add("POST", "/v1/members/invite", ADMIN, NOTHING, REFUSED, orders::invite);
         add("POST", "/v1/members/remove", ADMIN, NOTHING, REFUSED, orders::remove);
         add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, orders::replace);
+        add("POST", "/v1/members/renew", ADMIN, NOTHING, REFUSED, orders::renewKey);
         add("POST", "/v1/members/address", ADMIN, NOTHING, REFUSED, orders::address);
         add("POST", "/v1/leader/transfer", ADMIN, NOTHING, REFUSED, orders::transferLeadership);
         add("POST", "/v1/leader/pin", ADMIN, NOTHING, REFUSED, orders::pinLeader);
         add("POST", "/v1/leader/unpin", ADMIN, NOTHING, REFUSED, orders::unpinLeader);
         add("GET", "/v1/owners", READ, NOTHING, allowed("owners"), orders::owners);
         add("POST", "/v1/owners/numbers", ADMIN, WRITER, REFUSED, orders::useOwnerNumbers);
+        add("POST", "/v1/reload", ADMIN, NOTHING, REFUSED, orders::reload);
         add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, orders::tryLines);
         add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, orders::hooks);
         add("GET", "/v1/access", READ, NOTHING, REFUSED, access::list);

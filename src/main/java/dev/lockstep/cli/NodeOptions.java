@@ -7,8 +7,8 @@ import dev.lockstep.cluster.Peers;
 import dev.lockstep.cluster.Secret;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
-import dev.lockstep.model.Retention;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.node.Tuning;
 import dev.lockstep.state.ApiSocket;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
@@ -18,7 +18,6 @@ import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +29,6 @@ import picocli.CommandLine.Option;
 /// The settings of a node. Options take precedence over the environment, and the environment over the
 /// configuration file.
 final class NodeOptions {
-    private static final String CHECK_EVERY = "30d";
-    private static final String UNDONE_AGE = "0d";
     private static final Address USUAL_HTTP = new Address("127.0.0.1", 9001);
 
     @Option(
@@ -74,13 +71,14 @@ final class NodeOptions {
     @Option(
             names = "--check-every",
             description = "How often this node reads all its contents again to find those that its disk has damaged: a"
-                    + " number with h, d or w (default: " + CHECK_EVERY + "; 0d: it does not check itself).")
+                    + " number with h, d or w (default: " + ReloadableSettings.CHECK_EVERY
+                    + "; 0d: it does not check itself).")
     private @Nullable String checkEvery;
 
     @Option(
             names = "--undone-age",
             description = "How long the copies of files that this node has undone are kept: a number with m, h, d or w"
-                    + " (default: " + UNDONE_AGE + ", until you delete them).")
+                    + " (default: " + ReloadableSettings.UNDONE_AGE + ", until you delete them).")
     private @Nullable String undoneAge;
 
     @Option(
@@ -98,7 +96,7 @@ final class NodeOptions {
     @Mixin
     private RateOptions rates = new RateOptions();
 
-    private final Settings settings = new Settings();
+    private Settings settings = new Settings();
     private boolean isFileAlone;
     /// The configuration file before [#keep]; null if there was none.
     private byte @Nullable [] before;
@@ -126,7 +124,7 @@ final class NodeOptions {
         if (peers == null && config == null && folder != null && listen == null && !Files.exists(file())) {
             throw Peers.noneGiven();
         }
-        settings.clear();
+        settings = new Settings();
         boolean isLocal = peers != null;
         if (!isLocal || config != null) {
             addKept();
@@ -136,31 +134,33 @@ final class NodeOptions {
         if (isLocal) {
             Peers all = Peers.parse(peers);
             Address api = http == null ? new Address("127.0.0.1", 0) : http();
-            return withTimes(new NodeConfig(home.node(), home.folder(), home.state(), all, api, retention()));
+            return withOwners(new NodeConfig(home.node(), home.folder(), home.state(), all, api))
+                    .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
         if (!settings.has(ConfigFile.LISTEN)) {
             throw new InvalidConfiguration("no address is named at which the other servers reach this one: write listen"
                     + " = \"" + OwnAddress.EXAMPLE + "\" into " + file() + ", or --listen " + OwnAddress.EXAMPLE);
         }
         Address own = settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE);
-        return withLine(withTimes(new NodeConfig(home, own, http(), retention())), rates.given());
+        return member(home, own, http(), new ReloadableSettings(settings, file(), () -> readAgain(given())));
     }
 
-    /// @param fixed the rates that stay whatever the file says later
-    private NodeConfig withLine(NodeConfig node, Map<String, @Nullable String> fixed) throws InvalidConfiguration {
-        RateOptions.Reading reading = () -> {
-            Settings now = new Settings();
-            now.add(ConfigFile.read(file()));
-            if (!isFileAlone) {
-                now.addEnvironment();
-            }
-            now.addOptions(fixed);
-            return now;
-        };
-        return node.advertising(settings.address(ConfigFile.ADVERTISE, node.listen()))
+    private NodeConfig member(NodeHome home, Address own, Address api, Tuning tuning) throws InvalidConfiguration {
+        return withOwners(new NodeConfig(home, own, api, tuning))
+                .advertising(settings.address(ConfigFile.ADVERTISE, own))
                 .admittingBy(Optional.ofNullable(settings.path(ConfigFile.SECRET_FILE))
-                        .map(Secret::new))
-                .limitedBy(new RateOptions.Followed(RateOptions.limits(settings), file(), reading));
+                        .map(Secret::new));
+    }
+
+    /// @param fixed the options that stay whatever the file says later
+    private Settings readAgain(Map<String, @Nullable String> fixed) throws InvalidConfiguration {
+        Settings now = new Settings();
+        now.add(ConfigFile.read(file()));
+        if (!isFileAlone) {
+            now.addEnvironment();
+        }
+        now.addOptions(fixed);
+        return now;
     }
 
     /// Adds the environment and the configuration file, which may be missing if the other settings are sufficient.
@@ -177,6 +177,12 @@ final class NodeOptions {
     }
 
     private void addOptions() throws InvalidConfiguration {
+        settings.addOptions(given());
+        LogFormat.choose(settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse));
+    }
+
+    /// By key of the configuration file; null for options that were not given.
+    private Map<String, @Nullable String> given() {
         Map<String, @Nullable String> given = new LinkedHashMap<>();
         given.put(ConfigFile.ID, id);
         given.put(ConfigFile.FOLDER, folder);
@@ -192,22 +198,12 @@ final class NodeOptions {
         given.putAll(history.given());
         given.putAll(https.given());
         given.putAll(rates.given());
-        settings.addOptions(given);
-        LogFormat.choose(settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse));
+        return given;
     }
 
-    private NodeConfig withTimes(NodeConfig node) throws InvalidConfiguration {
-        return node.checking(duration(ConfigFile.CHECK_EVERY, CHECK_EVERY))
-                .keepingUndone(duration(ConfigFile.UNDONE_AGE, UNDONE_AGE))
-                .askingForOwnerNumbers(settings.get(ConfigFile.OWNERS, OwnersCommand.NAMES, OwnersCommand::isNumbers));
-    }
-
-    private Duration duration(String key, String usual) throws InvalidConfiguration {
-        return settings.get(key, usual, text -> Duration.ofSeconds(Amount.seconds(text, 0)));
-    }
-
-    private Retention retention() throws InvalidConfiguration {
-        return HistoryOptions.retention(settings);
+    private NodeConfig withOwners(NodeConfig node) throws InvalidConfiguration {
+        return node.askingForOwnerNumbers(
+                settings.get(ConfigFile.OWNERS, OwnersCommand.NAMES, OwnersCommand::isNumbers));
     }
 
     /// @return null if other machines may not use the API
@@ -260,12 +256,18 @@ final class NodeOptions {
         Address api = isFurther && !settings.has(ConfigFile.HTTP)
                 ? Folders.free(USUAL_HTTP, ConfigFile.HTTP, file(), first)
                 : http();
-        NodeConfig config = withLine(withTimes(new NodeConfig(home, listen, api, retention())), Map.of());
+        NodeConfig config = member(home, listen, api, new Tuning.Fixed(ReloadableSettings.values(settings)));
+        var _ = RateOptions.limits(settings);
         config.check(Machine.real());
         if (config.secret().isPresent()) {
             config.secret().get().require();
         }
         return config;
+    }
+
+    /// The configuration of a node that [#fresh] has set up. It follows the file, which has the options by now.
+    NodeConfig following(NodeConfig used) throws InvalidConfiguration {
+        return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
 
     /// Whether the configuration file is that of a member.

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.api.ApiServer;
 import dev.lockstep.api.FolderBoard;
 import dev.lockstep.api.HttpsConfig;
+import dev.lockstep.cluster.KeyRenewal;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.periodic.Periodic;
@@ -11,6 +12,7 @@ import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,7 @@ final class NodeRun {
         } else {
             try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
                 watch.start();
-                inForeground(config, options.https(), companion);
+                inForeground(options.following(config), options.https(), companion);
             }
         }
     }
@@ -54,6 +56,52 @@ final class NodeRun {
     /// @param isFirst whether it is the node of the first folder of this process
     /// @param failed  receives the cause when the node cannot go on
     static void untilStopped(
+            NodeConfig config,
+            @Nullable HttpsConfig https,
+            boolean isFirst,
+            FolderBoard board,
+            Consumer<Throwable> failed,
+            Companion companion)
+            throws StartRefused, IOException, InterruptedException {
+        Thread running = Thread.currentThread();
+        Companion beside = companion;
+        while (true) {
+            AtomicBoolean isRenewed = new AtomicBoolean();
+            Consumer<Throwable> ended = cause -> {
+                // Several parts may notice the removal, some only when the next run has begun.
+                if (!(isRenewed.get() && Node.isRemoval(cause)) && !isRenewal(config, cause)) {
+                    failed.accept(cause);
+                } else if (!isRenewed.getAndSet(true)) {
+                    running.interrupt();
+                }
+            };
+            try {
+                runOnce(config, https, isFirst, board, ended, beside);
+            } catch (InterruptedException | IOException stopped) {
+                if (!isRenewed.get() || isEnding()) {
+                    throw stopped;
+                }
+            }
+            boolean _ = Thread.interrupted();
+            tell(config.node() + " starts again with its new key");
+            beside = _ -> {};
+        }
+    }
+
+    private static boolean isRenewal(NodeConfig config, Throwable cause) {
+        try {
+            return Node.isRemoval(cause) && KeyRenewal.recordRemoval(config.state());
+        } catch (IOException unwritable) {
+            return false;
+        }
+    }
+
+    /// Whether the process is shutting down.
+    private static boolean isEnding() {
+        return !forget(Thread.ofPlatform().unstarted(() -> {}));
+    }
+
+    private static void runOnce(
             NodeConfig config,
             @Nullable HttpsConfig https,
             boolean isFirst,
@@ -100,11 +148,13 @@ final class NodeRun {
         }
     }
 
-    private static void forget(Thread hook) {
+    /// @return false if the hooks are running
+    private static boolean forget(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
+            return true;
         } catch (IllegalStateException ending) {
-            // It is running.
+            return false;
         }
     }
 

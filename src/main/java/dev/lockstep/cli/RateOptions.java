@@ -2,11 +2,9 @@ package dev.lockstep.cli;
 
 import dev.lockstep.node.RateLimits;
 import dev.lockstep.state.InvalidConfiguration;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -44,46 +42,11 @@ final class RateOptions {
         return rate;
     }
 
+    static String text(RateLimits limits) {
+        return "send " + text(limits.send()) + ", receive " + text(limits.receive());
+    }
+
     private static String text(long rate) {
         return rate == 0 ? "without a limit" : Table.rate(rate);
-    }
-
-    /// Reads the settings anew.
-    @FunctionalInterface
-    interface Reading {
-        Settings read() throws InvalidConfiguration;
-    }
-
-    /// The limits, read again whenever the file has changed. After a mistake the earlier ones stay. Used by one thread.
-    static final class Followed implements Supplier<RateLimits> {
-        private final Path file;
-        private final Reading reading;
-        private RateLimits limits;
-        private long savedMillis;
-
-        Followed(RateLimits first, Path file, Reading reading) {
-            this.limits = first;
-            this.file = file;
-            this.reading = reading;
-        }
-
-        @Override
-        public RateLimits get() {
-            long millis = file.toFile().lastModified();
-            if (millis != savedMillis && millis != 0) {
-                savedMillis = millis;
-                try {
-                    RateLimits read = limits(reading.read());
-                    if (!read.equals(limits)) {
-                        NodeRun.tell("the rates have changed: send " + text(read.send()) + ", receive "
-                                + text(read.receive()));
-                    }
-                    limits = read;
-                } catch (InvalidConfiguration mistake) {
-                    NodeRun.tell(mistake.getMessage() + "; the rates stay as they were");
-                }
-            }
-            return limits;
-        }
     }
 }

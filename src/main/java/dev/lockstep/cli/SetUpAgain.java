@@ -19,13 +19,26 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
         boolean isRunning = StateDirectory.isInUse(config.state());
         String member = config.node() + " is a member of cluster " + identity.cluster();
         String changed = "changed the settings in " + options.file();
-        if (!isOnlySetUp && (!isRunning || (isChanged && InstalledService.runs(options.file())))) {
+        boolean isStale = isChanged && (isOnlySetUp || !isRunning || !reload());
+        if (!isOnlySetUp && (!isRunning || (isStale && InstalledService.runs(options.file())))) {
             NodeRun.tell((isChanged ? changed + "; " : "") + member + ", and is started");
             NodeRun.asInstalled(options, config, _ -> {});
         } else if (isChanged) {
-            NodeRun.tell(changed + "; they take effect when the node is started again");
+            NodeRun.tell(
+                    changed + (isStale ? "; they take effect when the node is started again" : "; they apply now"));
         } else {
             NodeRun.tell(UNCHANGED + member + (isRunning ? ", and runs" : ""));
+        }
+    }
+
+    /// @return whether the running node has taken all settings
+    private boolean reload() throws InterruptedException {
+        try {
+            return ReloadCommand.reload(ApiOptions.of(options.file()).connect())
+                    .needRestart()
+                    .isEmpty();
+        } catch (IOException notNow) {
+            return false;
         }
     }
 }

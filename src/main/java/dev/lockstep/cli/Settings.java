@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a node as text. Errors name the place of the setting, the mistake and a correct example.
@@ -47,8 +49,11 @@ final class Settings {
         values.forEach((key, text) -> written.put(key, new Setting(text, origin.apply(key), isSaved)));
     }
 
-    void clear() {
-        written.clear();
+    /// The keys whose text is another one in `other`, or which only one of the two has.
+    Stream<String> differences(Settings other) {
+        return Stream.concat(written.keySet().stream(), other.written.keySet().stream())
+                .distinct()
+                .filter(key -> !texts(List.of(key)).equals(other.texts(List.of(key))));
     }
 
     boolean has(String key) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 public record JoinTerms(Duty duty, Precedence precedence) {
     public static final JoinTerms USUAL = new JoinTerms(Duty.SERVER, Precedence.LOG);
 
-    private static final String FILE = "terms";
+    static final String FILE = "terms";
 
     public enum Duty {
         /// Votes, and has the folder.
@@ -51,7 +51,11 @@ public record JoinTerms(Duty duty, Precedence precedence) {
             // Who may enter the folder may read the cluster's files through the API.
             Files.setPosixFilePermissions(home.folder(), PosixFilePermissions.fromString("rwx------"));
         }
-        CheckedFile.write(new DurableFiles(), home.state(), FILE, duty + " " + precedence + "\n");
+        write(home.state());
+    }
+
+    void write(Path state) throws IOException {
+        CheckedFile.write(new DurableFiles(), state, FILE, duty + " " + precedence + "\n");
     }
 
     /// Records that the files which the folder had before have been compared with the cluster's.

@@ -29,7 +29,7 @@ import java.util.Optional;
 /// The node's private key, in its state directory and readable by its user alone. PKCS #12, so that other programs
 /// can read it.
 final class KeyFile {
-    private static final String FILE = "keys/node.p12";
+    static final String FILE = "keys/node.p12";
     private static final String ALIAS = "node";
     /// The file's permissions protect the key; PKCS #12 requires a password anyway.
     private static final char[] PASSWORD = "lockstep".toCharArray();

@@ -49,6 +49,7 @@ public final class LocalStore {
     ///
     /// @throws StartRefused if state directory and folder do not belong together, or belong to another node
     public static LocalStore open(NodeHome home, DurableFiles files) throws IOException, StartRefused {
+        KeyRenewal.complete(home, files);
         return open(home, files, FolderMarker.read(home.folder()));
     }
 

@@ -46,6 +46,7 @@ public final class Members implements FoundingAnswers.MemberView {
     private final InstantSource clock;
     private final LostMembers lost;
     private final Formats formats;
+    private final KeyRenewal renewal;
 
     /// @param state the node's private directory
     /// @throws IOException if its record of lost members cannot be read
@@ -64,6 +65,7 @@ public final class Members implements FoundingAnswers.MemberView {
         this.clock = clock;
         this.formats = new Formats(self, consensus::members, catalog);
         this.lost = LostMembers.read(state);
+        this.renewal = new KeyRenewal(self, this, state);
         lost.enter(this);
     }
 
@@ -117,6 +119,10 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats;
     }
 
+    public KeyRenewal renewal() {
+        return renewal;
+    }
+
     /// Whether the store may become a member, by an invitation or as the replacement of a lost store.
     boolean isAdmitted(Member newcomer) {
         Set<StoreId> lostBefore = lostStores(newcomer.node());
@@ -161,6 +167,20 @@ public final class Members implements FoundingAnswers.MemberView {
 
     private List<String> remove(Member old, Predicate<Departure> isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
+        List<String> losses = lossesWithout(old, isForced, survey);
+        decide(new Command.PermitReplacement(old.node(), old.store()));
+        handOver(old);
+        change(new MemberChange(old, Standing.GONE));
+        return losses;
+    }
+
+    /// @throws IOException if [#remove] would refuse
+    void requireDispensable(NodeId node, Departure.Survey survey) throws IOException, InterruptedException {
+        var _ = lossesWithout(required(node), _ -> false, survey);
+    }
+
+    private List<String> lossesWithout(Member old, Predicate<Departure> isForced, Departure.Survey survey)
+            throws IOException, InterruptedException {
         NodeId node = old.node();
         if (all().size() == 1) {
             throw new IOException(node + " is the only member: to end the cluster, stop it");
@@ -168,11 +188,7 @@ public final class Members implements FoundingAnswers.MemberView {
         if (servers().equals(List.of(old))) {
             throw new IOException(node + " is the only member with the folder: let another server in first");
         }
-        List<String> losses = list().contains(old) ? prepare(old, isForced, survey) : List.of();
-        decide(new Command.PermitReplacement(old.node(), old.store()));
-        handOver(old);
-        change(new MemberChange(old, Standing.GONE));
-        return losses;
+        return list().contains(old) ? prepare(old, isForced, survey) : List.of();
     }
 
     /// Waits for the other servers to copy the contents of a voter.
@@ -188,13 +204,24 @@ public final class Members implements FoundingAnswers.MemberView {
             } else if (departure.losses().isEmpty() || isForced.test(departure)) {
                 return departure.losses();
             } else {
-                throw new IOException(
-                        leaving.node() + " stays a member: without it, " + String.join("; ", departure.losses())
+                throw new Needed(
+                        leaving.node(),
+                        "without it, " + String.join("; ", departure.losses())
                                 + (departure.isPreparing()
                                         ? ". The servers go on copying: repeat the command later"
-                                        : ". See lockstep status")
-                                + ", or accept the loss with --force");
+                                        : ". See lockstep status"));
             }
+        }
+    }
+
+    /// The cluster cannot do without a member.
+    static final class Needed extends IOException {
+        /// With the way out, for people.
+        final String reason;
+
+        private Needed(NodeId node, String reason) {
+            super(node + " stays a member: " + reason + ", or accept the loss with --force");
+            this.reason = reason;
         }
     }
 

@@ -102,7 +102,10 @@ public final class Promotion {
     /// Asks the members in turn until one succeeds.
     private void ask(String method) throws InterruptedException {
         List<Target> asked = new ArrayList<>(known);
-        consensus.members().voters().stream().map(Target::of).forEach(asked::addFirst);
+        consensus.members().voters().stream()
+                .filter(voter -> !voter.node().equals(self.node()))
+                .map(Target::of)
+                .forEach(asked::addFirst);
         Bytes request = Messages.encode(MemberCodec.encode(self).toBuilder()
                 .setReadsFormat(CommandCodec.FORMAT)
                 .build());

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,7 @@ public final class HistoryKeeper {
     public HistoryKeeper(
             Redundancy.Sources parts,
             LogProgress progress,
-            Retention retention,
+            Supplier<Retention> retention,
             InstantSource clock,
             LongFunction<Duration> age) {
         FolderReplica replica = parts.replica();
@@ -59,7 +60,9 @@ public final class HistoryKeeper {
                 parts,
                 pruner,
                 millis -> millis != 0
-                        && age.apply(TimeUnit.MILLISECONDS.toNanos(millis)).compareTo(retention.age()) > 0);
+                        && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
+                                        .compareTo(retention.get().age())
+                                > 0);
         this.pruneAtNanos = parts.clock().getAsLong();
     }
 

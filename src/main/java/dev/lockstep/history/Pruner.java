@@ -47,7 +47,7 @@ final class Pruner implements Room.Maker {
 
     private final Catalog catalog;
     private final ContentStore store;
-    private final Retention retention;
+    private final Supplier<Retention> configured;
     private final Supplier<CompletableFuture<Set<Digest>>> toPlace;
     private final BooleanSupplier isSyncingFailing;
     private final InstantSource clock;
@@ -87,19 +87,19 @@ final class Pruner implements Room.Maker {
     Pruner(
             Catalog catalog,
             ContentStore store,
-            Retention retention,
+            Supplier<Retention> configured,
             Supplier<CompletableFuture<Set<Digest>>> toPlace,
             BooleanSupplier isSyncingFailing,
             InstantSource clock,
             LongFunction<Duration> age) {
         this.catalog = catalog;
         this.store = store;
-        this.retention = retention;
+        this.configured = configured;
         this.toPlace = toPlace;
         this.isSyncingFailing = isSyncingFailing;
         this.clock = clock;
         this.age = age;
-        this.last = new Last(new Use(0, 0), retention, new Room(0, 0, 0), Worth.NONE);
+        this.last = new Last(new Use(0, 0), configured.get(), new Room(0, 0, 0), Worth.NONE);
     }
 
     long count() {
@@ -144,6 +144,7 @@ final class Pruner implements Room.Maker {
     /// One pass over all old contents.
     private final class Pass {
         private final Set<Digest> needed;
+        private final Retention retention = configured.get();
         private Use use = new Use(0, 0);
         /// Contents that may be removed, in this order.
         private List<OldContent> candidates = List.of();

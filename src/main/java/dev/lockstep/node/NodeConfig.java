@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The settings of a node.
@@ -35,10 +34,6 @@ import java.util.regex.Pattern;
 /// @param peers  all members of a cluster on one machine, this node included; empty if the cluster has keys, and
 ///     with them its own member list
 /// @param http   address of the API; port 0 picks a free one
-/// @param retention limits of this node's history
-/// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
-/// @param undoneAge how long the copies of undone files are kept; zero for ever
-/// @param rates  the current limits for far peers; asked each second
 public record NodeConfig(
         NodeId node,
         Path folder,
@@ -47,10 +42,7 @@ public record NodeConfig(
         Address listen,
         Peers peers,
         Address http,
-        Retention retention,
-        Duration checkEvery,
-        Duration undoneAge,
-        Supplier<RateLimits> rates,
+        Tuning tuning,
         ClusterPolicy policy) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
     /// Maximum number of founding members.
@@ -79,10 +71,7 @@ public record NodeConfig(
                 peers.addresses().getOrDefault(node, NOWHERE),
                 peers,
                 http,
-                retention,
-                CHECK_EVERY,
-                Duration.ZERO,
-                () -> RateLimits.NONE,
+                new Tuning.Fixed(retention),
                 ClusterPolicy.USUAL);
     }
 
@@ -92,45 +81,25 @@ public record NodeConfig(
     }
 
     /// A member of a cluster with keys.
-    public NodeConfig(NodeHome home, Address address, Address http, Retention retention) {
-        this(
-                home.node(),
-                home.folder(),
-                home.state(),
-                address,
-                address,
-                NO_PEERS,
-                http,
-                retention,
-                CHECK_EVERY,
-                Duration.ZERO,
-                () -> RateLimits.NONE,
-                ClusterPolicy.USUAL);
-    }
-
-    public NodeConfig checking(Duration every) {
-        return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, every, undoneAge, rates, policy);
-    }
-
-    public NodeConfig keepingUndone(Duration age) {
-        return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, age, rates, policy);
+    public NodeConfig(NodeHome home, Address address, Address http, Tuning tuning) {
+        this(home.node(), home.folder(), home.state(), address, address, NO_PEERS, http, tuning, ClusterPolicy.USUAL);
     }
 
     public NodeConfig advertising(Address outside) {
-        return new NodeConfig(
-                node, folder, state, outside, listen, peers, http, retention, checkEvery, undoneAge, rates, policy);
+        return new NodeConfig(node, folder, state, outside, listen, peers, http, tuning, policy);
     }
 
     public NodeConfig listeningOn(Address inside) {
-        return new NodeConfig(
-                node, folder, state, address, inside, peers, http, retention, checkEvery, undoneAge, rates, policy);
+        return new NodeConfig(node, folder, state, address, inside, peers, http, tuning, policy);
     }
 
-    public NodeConfig limitedBy(Supplier<RateLimits> limits) {
-        return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, limits, policy);
+    public NodeConfig tunedBy(Tuning other) {
+        return new NodeConfig(node, folder, state, address, listen, peers, http, other, policy);
+    }
+
+    /// The present ones of the settings that can change.
+    public Tuning.Values tuned() {
+        return tuning.values();
     }
 
     public Optional<Secret> secret() {
@@ -150,8 +119,7 @@ public record NodeConfig(
     }
 
     private NodeConfig following(ClusterPolicy other) {
-        return new NodeConfig(
-                node, folder, state, address, listen, peers, http, retention, checkEvery, undoneAge, rates, other);
+        return new NodeConfig(node, folder, state, address, listen, peers, http, tuning, other);
     }
 
     /// The address of the node's socket, see [OwnAddress#toBind].

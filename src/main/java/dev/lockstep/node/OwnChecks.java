@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ final class OwnChecks implements AutoCloseable {
     /// @param every time from one reading of all contents to the next; zero for no checks
     /// @param isReceiving whether large contents are on their way to this node
     OwnChecks(
-            Duration every,
+            Supplier<Duration> every,
             Path state,
             DurableFiles files,
             RunningTime runningTime,

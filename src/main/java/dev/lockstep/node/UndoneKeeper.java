@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,7 @@ final class UndoneKeeper {
 
     private final UndoneFiles undone;
     private final Path directory;
-    private final Duration ageMax;
+    private final Supplier<Duration> ageMax;
     private final LongFunction<Duration> age;
     private final Fetcher bases;
     private final LongSupplier clock;
@@ -65,7 +66,7 @@ final class UndoneKeeper {
     UndoneKeeper(
             UndoneFiles undone,
             Path directory,
-            Duration ageMax,
+            Supplier<Duration> ageMax,
             LongFunction<Duration> age,
             Fetcher bases,
             LongSupplier clock) {
@@ -83,7 +84,8 @@ final class UndoneKeeper {
             Holders holders = search.holders(List.of(base.digest()));
             return holders.isGone(base.digest()) || search.copyToHistory(base, holders.of(base.digest()));
         };
-        return new UndoneKeeper(undone, config.undone(), config.undoneAge(), time::since, bases, System::nanoTime);
+        return new UndoneKeeper(
+                undone, config.undone(), () -> config.tuned().undoneAge(), time::since, bases, System::nanoTime);
     }
 
     /// Any thread.
@@ -122,9 +124,10 @@ final class UndoneKeeper {
     }
 
     private void prune() throws IOException {
+        Duration limit = ageMax.get();
         long removed = undone.use()
                 .measure(writtenNanos ->
-                        !ageMax.isZero() && age.apply(writtenNanos).compareTo(ageMax) > 0);
+                        !limit.isZero() && age.apply(writtenNanos).compareTo(limit) > 0);
         if (removed > 0) {
             log.atDebug().addKeyValue("files", removed).log("copies of undone files pruned");
         }

@@ -33,7 +33,7 @@ public final class SelfCheck {
     private static final int LOGGED_MAX = 20;
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
-    private final Duration every;
+    private final Supplier<Duration> every;
     private final Parts parts;
     private final ByteBuffer buffer = ByteBuffer.allocate(Scrub.BUFFER_BYTES);
     private final Deque<Inode> files = new ArrayDeque<>();
@@ -81,7 +81,7 @@ public final class SelfCheck {
 
     /// @param every time from one reading of all contents to the next; zero for no checks
     /// @param saved the progress of earlier runs, empty if there is none
-    public SelfCheck(Duration every, String saved, Parts parts) {
+    public SelfCheck(Supplier<Duration> every, String saved, Parts parts) {
         this.every = every;
         this.parts = parts;
         this.progress = CheckProgress.parse(saved);
@@ -95,7 +95,7 @@ public final class SelfCheck {
                 .forEach(one -> left.add(one.path() + " " + one.reason()));
         read.unreadable().forEach(one -> left.add(one.path() + " cannot be read: " + one.reason()));
         return new State(
-                !every.isZero(), progress.finishedMillis(), filesLeft, repaired.get() + placedAgain(read), left);
+                !every.get().isZero(), progress.finishedMillis(), filesLeft, repaired.get() + placedAgain(read), left);
     }
 
     private static int placedAgain(Scrub.Progress read) {
@@ -117,7 +117,7 @@ public final class SelfCheck {
 
     private Duration restOrWork() throws IOException {
         Duration now = parts.runningTime().get();
-        if (every.isZero()) {
+        if (every.get().isZero()) {
             return IDLE_REST;
         }
         boolean isReadDue = isBegun || !progress.after().isEmpty() || now.compareTo(progress.readDue()) >= 0;
@@ -212,7 +212,7 @@ public final class SelfCheck {
         if (after.isEmpty()) {
             repaired.addAndGet(placedAgain(parts.scrub().progress()));
             parts.scrub().forget();
-            progress = progress.reading(now.plus(every), "");
+            progress = progress.reading(now.plus(every.get()), "");
         }
         List<Inode> all = parts.scrub().files().stream().sorted().toList();
         boolean isInOld = !after.isEmpty() && !after.contains(" ");

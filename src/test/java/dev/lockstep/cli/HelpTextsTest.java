@@ -46,7 +46,7 @@ final class HelpTextsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "re|recover restore resume rewind",
+                "re|recover reload renew-key restore resume rewind",
                 "members re|remove replace",
                 "journal --wh|--what --who",
                 "journal --what c|conflict created",

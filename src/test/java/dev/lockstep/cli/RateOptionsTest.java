@@ -44,7 +44,7 @@ final class RateOptionsTest {
         Path file = home.resolve("lockstep.toml");
         String node = "id = 'a'\nfolder = '" + home.resolve("shared") + "'\nlisten = '10.0.0.1:8001'\n";
         save(file, node + "send-rate = '8Mbit'", 1);
-        Supplier<RateLimits> limits = NodeOptions.of(file).configured(null).rates();
+        Supplier<RateLimits> limits = NodeOptions.of(file).configured(null).tuning()::rates;
         assertThat(limits.get()).isEqualTo(new RateLimits(1_000_000, 0));
 
         save(file, node + "receive-rate = '16Mbit'", 2);

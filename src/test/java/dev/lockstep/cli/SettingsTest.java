@@ -106,9 +106,14 @@ class SettingsTest {
         "1y, 31536000"
     })
     void durationsHaveUnits(String text, long seconds) throws Exception {
-        assertThat(withLine("history-age = \"" + text + "\"").retention().age()).isEqualTo(Duration.ofSeconds(seconds));
-        assertThat(withLine("").retention().age()).isEqualTo(Duration.ofDays(30));
+        assertThat(withLine("history-age = \"" + text + "\"")
+                        .tuned()
+                        .retention()
+                        .age())
+                .isEqualTo(Duration.ofSeconds(seconds));
+        assertThat(withLine("").tuned().retention().age()).isEqualTo(Duration.ofDays(30));
         assertThat(config("--config", file.toString(), "--history-age", text)
+                        .tuned()
                         .retention()
                         .age())
                 .isEqualTo(Duration.ofSeconds(seconds));
@@ -116,9 +121,10 @@ class SettingsTest {
 
     @Test
     void historyIsKeptForEverAndAsLargeAsTheFolderIfWanted() throws Exception {
-        assertThat(withLine("history-age = \"0d\"").retention().age()).isEqualTo(Retention.FOR_EVER);
-        assertThat(withLine("history-bytes = \"folder\"").retention()).isEqualTo(Retention.DEFAULT);
-        assertThat(withLine("history-bytes = \"20G\"").retention().isAsFolder()).isFalse();
+        assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.FOR_EVER);
+        assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
+        assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -135,14 +141,17 @@ class SettingsTest {
         "4 096 B, 4096"
     })
     void sizesHaveUnits(String text, long bytes) throws Exception {
-        assertThat(withLine("history-bytes = \"" + text + "\"").retention().bytesMax())
+        assertThat(withLine("history-bytes = \"" + text + "\"")
+                        .tuned()
+                        .retention()
+                        .bytesMax())
                 .isEqualTo(bytes);
     }
 
     @Test
     void numbersNeedNoQuotes() throws Exception {
-        assertThat(withLine("history-count = 7").retention().countMax()).isEqualTo(7);
-        assertThat(withLine("history-count = \"100 000\"").retention()).isEqualTo(Retention.DEFAULT);
+        assertThat(withLine("history-count = 7").tuned().retention().countMax()).isEqualTo(7);
+        assertThat(withLine("history-count = \"100 000\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
     }
 
     @Test

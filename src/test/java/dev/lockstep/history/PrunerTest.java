@@ -88,7 +88,7 @@ final class PrunerTest {
         Pruner pruner = new Pruner(
                 edited.catalog,
                 store,
-                retention,
+                () -> retention,
                 () -> CompletableFuture.completedFuture(needed),
                 () -> isSyncingFailing,
                 () -> Instant.now().plus(later),

@@ -82,6 +82,25 @@ final class SetUpIT {
     }
 
     @Test
+    void aReloadTakesTheSettingsThatCanChangeAndNamesTheOthers() throws Exception {
+        one.start(init(one, "--check-every", "0d"));
+        assertThat(one.done("reload")).startsWith("lockstep: nothing changed");
+        assertThat(one.done("status", "--json")).contains("\"isOn\":false");
+
+        String saved = Files.readString(one.configuration()).replace("check-every = \"0d\"", "check-every = \"9d\"");
+        Files.writeString(one.configuration(), saved + "history-age = \"long\"\n");
+        Shell.Ended refused = one.run("reload");
+        assertThat(refused.output()).contains("history-age", "all settings stay as they were");
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(one.done("status", "--json")).contains("\"isOn\":false");
+
+        Files.writeString(one.configuration(), saved + "log-format = \"json\"\n");
+        assertThat(one.done("reload")).contains("apply now: check-every", "need a restart: log-format");
+        assertThat(one.done("status", "--json")).contains("\"isOn\":true");
+        assertThat(one.done("reload")).isEqualTo("lockstep: these settings need a restart: log-format");
+    }
+
+    @Test
     void initAndJoinCanBeRepeated() throws Exception {
         one.done(init(one, "--no-start", "--history-age", "400d"));
         assertThat(one.done(init(one, "--no-start"))).startsWith("lockstep: nothing changed");

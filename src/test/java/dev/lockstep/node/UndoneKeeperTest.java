@@ -70,6 +70,6 @@ final class UndoneKeeperTest {
         roots.addAll(List.of(folder, state));
         ContentStore contents = new ContentStore(state, folder, new FolderIndex(new MemoryIndexStore()));
         UndoneFiles undone = new UndoneFiles(folder, state, contents, InstantSource.system());
-        return new UndoneKeeper(undone, home.resolve("state/undone"), ageMax, _ -> age, _ -> true, () -> 0);
+        return new UndoneKeeper(undone, home.resolve("state/undone"), () -> ageMax, _ -> age, _ -> true, () -> 0);
     }
 }

@@ -78,7 +78,7 @@ final class SimulatedUpkeep {
                         process.replica(),
                         simulation.time()::nowNanos),
                 new LogProgress(0),
-                simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
+                () -> simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
                 machine,
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
         this.sweep = new StagedSweep(process.contents(), search, process.replica(), consensus::readIndex);

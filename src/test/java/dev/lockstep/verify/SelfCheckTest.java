@@ -111,7 +111,7 @@ final class SelfCheckTest {
             }
         };
         check = new SelfCheck(
-                every,
+                () -> every,
                 saved,
                 new SelfCheck.Parts(
                         () -> List.copyOf(differences),

@@ -1,0 +1,103 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// `lockstep renew-key` on a growing cluster, with kills between its steps.
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+final class KeyRenewalIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    private Servers servers;
+
+    @RegisterExtension
+    private final AfterTestExecutionCallback report =
+            test -> test.getExecutionException().ifPresent(_ -> System.err.println(servers.report()));
+
+    @BeforeEach
+    void connect() throws Exception {
+        Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
+        servers = Servers.with(3);
+    }
+
+    @AfterEach
+    void remove() {
+        if (servers != null) {
+            servers.close();
+        }
+    }
+
+    @Test
+    void nodesGoOnWithNewKeysAndTheOldOnesAreRefused() throws Exception {
+        Server one = servers.server(1);
+        Server two = servers.server(2);
+        Server reader = servers.server(3);
+        one.start("init", "--folder", one.folder().toString());
+        assertThat(one.run("renew-key").output()).contains("server1 is the only server");
+        two.join(one.invite());
+        reader.start(reader.joining(one.invite(), "--reader", "--writes"));
+        Path file = Files.writeString(one.folder().resolve("file"), "first");
+        Path doomed = Files.writeString(two.folder().resolve("doomed"), "deleted between the keys");
+        one.done("sync", "--all");
+        Files.writeString(file, "second");
+        Servers.awaitSame(SOON, one, two, reader);
+
+        renew(one, two, "votes");
+        reader.shell("cp .lockstep/shared/keys/node.p12 .lockstep/shared/identity .lockstep/shared/marker .");
+        renew(reader, two, "reads");
+        assertThat(one.done("log", file.toString()).lines()).hasSizeGreaterThan(1);
+
+        // It is killed once the cluster has admitted the new key, and its folder changes meanwhile.
+        String before = store(two, one);
+        assertThat(two.run("renew-key", "--timeout", "0").output()).contains("goes on with the renewal by itself");
+        two.kill();
+        Files.delete(doomed);
+        Files.writeString(two.folder().resolve("meanwhile"), "saved between the keys");
+        two.begin("node");
+        Await.until(
+                "it votes with another key",
+                SOON,
+                () -> line(two, one).contains(" votes ") && !line(two, one).endsWith(before));
+        Files.writeString(reader.folder().resolve("later"), "the reader still writes");
+        Servers.awaitSame(SOON, two, one, reader);
+        assertThat(one.folder().toFile().list()).containsExactlyInAnyOrder("file", "meanwhile", "later");
+        one.done("verify");
+
+        reader.stop();
+        reader.shell("mv node.p12 .lockstep/shared/keys && mv identity .lockstep/shared && mv marker shared/.lockstep");
+        reader.begin("node");
+        reader.awaitLine("may not join with this store");
+        assertThat(reader.log()).contains("may not join with this store");
+    }
+
+    private static void renew(Server renewed, Server other, String role) throws Exception {
+        String before = store(renewed, other);
+        String told = renewed.done("renew-key");
+        Await.until("the other lists it", SOON, () -> line(renewed, other).contains(" " + role + " "));
+        assertThat(told).endsWith(store(renewed, other)).doesNotContain(before);
+    }
+
+    private static String line(Server member, Server asked) throws Exception {
+        return asked.done("members")
+                .lines()
+                .filter(line -> line.startsWith(member + " "))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String store(Server member, Server asked) throws Exception {
+        String line = line(member, asked);
+        return line.substring(line.lastIndexOf(' ') + 1);
+    }
+}
