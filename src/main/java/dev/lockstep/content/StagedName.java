@@ -56,6 +56,11 @@ public record StagedName(
                 && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
     }
 
+    /// Whether the name is that of a deleted entry. Much faster than [#parse].
+    public static boolean isOfDeletedEntry(Name name) {
+        return new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1).startsWith("gone-");
+    }
+
     StagedName with(Unique other) {
         return new StagedName(use, entry, base, expected, revision, placed, other);
     }

@@ -69,6 +69,7 @@ record StagingPlace(FolderRoot root, RelativePath directory) {
     }
 
     Echo echo() {
-        return new Echo(root.location().resolve(staged().toString()), StagedName::isOfNewEntry);
+        return new Echo(
+                root.location().resolve(staged().toString()), StagedName::isOfNewEntry, StagedName::isOfDeletedEntry);
     }
 }

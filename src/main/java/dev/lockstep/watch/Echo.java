@@ -7,18 +7,22 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes the events that the node causes by placing a new file: its rename out of the directory of staged files,
-/// and the close after it. They need no hint, because any write by a program has an event of its own. For one thread.
+/// Recognizes the events that the node causes itself: the rename of a new file out of the directory of staged files,
+/// the close after it, and the rename of a deleted file into that directory. They need no hint, because any write by a
+/// program has an event of its own. For one thread.
 public final class Echo {
     private final Path staged;
     private final Predicate<Name> isNewFile;
+    private final Predicate<Name> isRemovedFile;
     private OptionalInt cookie = OptionalInt.empty();
     private @Nullable RelativePath placed;
 
     /// @param isNewFile whether a staged file of this name is renamed only to a free name, and recorded before
-    public Echo(Path staged, Predicate<Name> isNewFile) {
+    /// @param isRemovedFile whether a file gets this name when the node takes it out of the folder and its index
+    public Echo(Path staged, Predicate<Name> isNewFile, Predicate<Name> isRemovedFile) {
         this.staged = staged;
         this.isNewFile = isNewFile;
+        this.isRemovedFile = isRemovedFile;
     }
 
     Path staged() {
@@ -32,6 +36,11 @@ public final class Echo {
         if (isNewFile.test(name)) {
             cookie = OptionalInt.of(rename);
         }
+    }
+
+    /// Whether a rename to this name in the directory of staged files needs no hint for the path that the file had.
+    public boolean isRemoval(Name name) {
+        return isRemovedFile.test(name);
     }
 
     /// Must be asked about each event at a path of the folder, in order.

@@ -35,7 +35,7 @@ final class BudgetIT {
     private static final Budget MEDIUM =
             new Budget(List.of(34.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
     private static final Budget DELETED =
-            new Budget(List.of(8.0, 29.0, 0.1, 2.5, 65.0), List.of(20.0, 31.0, 0.1, 0.8, 50.0));
+            new Budget(List.of(8.0, 29.0, 0.1, 2.5, 65.0), List.of(20.0, 31.0, 0.1, 0.3, 50.0));
 
     private record Budget(List<Double> origin, List<Double> receiver) {}
 

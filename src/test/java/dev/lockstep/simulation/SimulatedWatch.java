@@ -23,7 +23,7 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
 
     private final Inode folder;
     private final Inode staged;
-    private final Echo echo = new Echo(Path.of("staged"), StagedName::isOfNewEntry);
+    private final Echo echo = new Echo(Path.of("staged"), StagedName::isOfNewEntry, StagedName::isOfDeletedEntry);
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Consumer<Hint> sink;
@@ -99,6 +99,9 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
         }
         boolean _ = source != null && echo.is(source, OptionalInt.empty(), false);
         if (target != null && echo.is(target, OptionalInt.of(from == staged ? renames : 0), false)) {
+            return;
+        }
+        if (to == staged && echo.isRemoval(newName)) {
             return;
         }
         if (source != null && target != null) {

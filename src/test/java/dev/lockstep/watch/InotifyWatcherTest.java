@@ -53,11 +53,14 @@ class InotifyWatcherTest {
         root = NativeFolderRoot.open(folder);
         Set<Integer> before = instances();
         Path barrier = Files.createDirectories(home.resolve("barrier"));
-        watcher = new InotifyWatcher(
-                root, barrier, new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))), hints::add);
+        watcher = new InotifyWatcher(root, barrier, echo(), hints::add);
         instances = instances();
         instances.removeAll(before);
         watcher.start();
+    }
+
+    private Echo echo() {
+        return new Echo(home.resolve("staged"), Name.of("new")::equals, Name.of("gone")::equals);
     }
 
     @AfterEach
@@ -131,6 +134,21 @@ class InotifyWatcherTest {
     }
 
     @Test
+    void removedFileHasNoHintUntilItReturns() throws Exception {
+        for (String name : List.of("gone", "other")) {
+            Files.createFile(folder.resolve(name));
+            drain();
+            hints.clear();
+            Files.move(folder.resolve(name), home.resolve("staged").resolve(name));
+            drain();
+            assertThat(hints).hasSize(name.equals("gone") ? 0 : 1);
+        }
+        Files.move(home.resolve("staged/gone"), folder.resolve("gone"));
+        drain();
+        assertThat(hints).contains(new Hint.Dirty(at("gone"), Hint.Cause.MOVED_IN));
+    }
+
+    @Test
     void directoryIsWatchedAsEmptyOnlyWhileItIs() throws Exception {
         Files.createDirectory(folder.resolve("made"));
         assertThat(watcher.watchEmpty(at("made"))).isTrue();
@@ -157,18 +175,14 @@ class InotifyWatcherTest {
     void drainEndsWhenTheQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
-        watcher = new InotifyWatcher(
-                root,
-                home.resolve("barrier"),
-                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
-                hint -> {
-                    try {
-                        isFull.await();
-                        hints.add(hint);
-                    } catch (InterruptedException stopped) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hint -> {
+            try {
+                isFull.await();
+                hints.add(hint);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+        });
         watcher.start();
         // In one read: another one, further on, gets nothing of such a file.
         int queued = Integer.parseInt(Files.readAllLines(Path.of("/proc/sys/fs/inotify/max_queued_events"))
@@ -191,11 +205,7 @@ class InotifyWatcherTest {
         drain();
         assertThat(hints).isEmpty();
         watcher.close();
-        watcher = new InotifyWatcher(
-                root,
-                home.resolve("barrier"),
-                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
-                hints::add);
+        watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hints::add);
         watcher.start();
         Files.writeString(folder.resolve(".lockstep/staged/f"), "x");
         Files.writeString(folder.resolve("lost+found/f"), "x");

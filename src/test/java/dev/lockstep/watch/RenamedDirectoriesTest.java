@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +49,7 @@ class RenamedDirectoriesTest {
         watcher = new InotifyWatcher(
                 watched,
                 Files.createDirectories(home.resolve("barrier")),
-                new Echo(home.resolve("staged"), name -> name.equals(Name.of("new"))),
+                new Echo(home.resolve("staged"), _ -> false, _ -> false),
                 this::take);
         watcher.start();
     }
