@@ -272,7 +272,8 @@ public final class JoinAnswers implements PeerCalls.Service {
             // The other server may have a build that knows no witnesses.
             members.lead();
         }
-        members.change(new MemberChange(newcomer, standing));
+        boolean writes = standing == Standing.READER && asking.getWrites();
+        members.change(new MemberChange(newcomer, writes ? Standing.WRITING_READER : standing));
         return Bytes.EMPTY;
     }
 }

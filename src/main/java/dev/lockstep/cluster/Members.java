@@ -257,10 +257,13 @@ public final class Members implements FoundingAnswers.MemberView {
         if (node.equals(self.node())) {
             throw new IOException("a node cannot replace itself: ask another one");
         }
-        String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? " --reader" : "";
-        Optional<String> advice = Optional.of("if " + node + " has joined with --writes, add --writes to this command,"
-                        + " or its changes will be undone")
-                .filter(_ -> isReader(node));
+        boolean writes = consensus.members().writers().stream()
+                .anyMatch(one -> one.node().equals(node));
+        String reader = writes ? " --reader --writes" : " --reader";
+        String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? reader : "";
+        Optional<String> advice = Optional.of("changes on " + node
+                        + " will be undone; if they are to be replicated, add --writes to this command")
+                .filter(_ -> isReader(node) && !writes);
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
                 ? remove(required(node), departure -> isForced || !departure.isAnswering(), survey)
                 : List.of();

@@ -12,8 +12,10 @@ import dev.lockstep.wire.Messages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Adds an admitted node to the member list: first as a learner, which receives every entry, then as a voter once
@@ -21,6 +23,8 @@ import java.util.function.Consumer;
 public final class Promotion {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
     private static final Duration RETRY = Duration.ofMillis(100);
+    /// Remembered, so that members that refuse in turn do not fill the log.
+    private static final int LINES_MAX = 64;
 
     private final Member self;
     private final JoinTerms.Duty duty;
@@ -29,7 +33,7 @@ public final class Promotion {
     private final List<Target> known;
     private final Newcomer folder;
     private final Consumer<String> tell;
-    private String lastTold = "";
+    private final Set<String> told = new HashSet<>();
     private volatile boolean hasJoined;
 
     /// The folder of the node that joins.
@@ -108,6 +112,7 @@ public final class Promotion {
                 .forEach(asked::addFirst);
         Bytes request = Messages.encode(MemberCodec.encode(self).toBuilder()
                 .setReadsFormat(CommandCodec.FORMAT)
+                .setWrites(duty == JoinTerms.Duty.WRITING_READER)
                 .build());
         for (Target member : asked) {
             try {
@@ -120,8 +125,10 @@ public final class Promotion {
     }
 
     private void tellOnce(String line) {
-        if (!line.equals(lastTold)) {
-            lastTold = line;
+        if (told.size() == LINES_MAX) {
+            told.clear();
+        }
+        if (told.add(line)) {
             tell.accept(line);
         }
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.consensus;
 
+import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -45,10 +46,11 @@ public final class MemberCodec {
     }
 
     public static Bytes encode(MemberChange change) {
+        boolean writes = change.standing() == Standing.WRITING_READER;
+        Standing known = writes ? Standing.READER : change.standing();
         return Messages.encode(Wire.MemberChange.newBuilder()
-                .setMember(encode(change.member()))
-                .setStanding(
-                        Wire.MemberChange.Standing.valueOf(change.standing().name()))
+                .setMember(encode(change.member()).toBuilder().setWrites(writes))
+                .setStanding(Wire.MemberChange.Standing.valueOf(known.name()))
                 .build());
     }
 
@@ -56,6 +58,8 @@ public final class MemberCodec {
         Wire.MemberChange change = Messages.decode(Wire.MemberChange.parser(), request);
         return new MemberChange(
                 decode(change.getMember()),
-                MemberChange.Standing.valueOf(change.getStanding().name()));
+                change.getMember().getWrites()
+                        ? Standing.WRITING_READER
+                        : Standing.valueOf(change.getStanding().name()));
     }
 }

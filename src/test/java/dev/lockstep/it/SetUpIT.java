@@ -68,17 +68,16 @@ final class SetUpIT {
         assertThat(two.log()).contains("peers on " + two.address() + ":8001");
     }
 
-    /// Only the reader's own state says whether it writes.
     @Test
-    void replacingAReaderWarnsThatItsChangesWouldBeUndone() throws Exception {
+    void aReaderThatWritesIsReplacedByOneThatWrites() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
         Await.until("it reads", Duration.ofMinutes(1), () -> one.done("members").contains("reads"));
         two.kill();
 
         assertThat(one.done("members", "replace", two.toString()).lines())
-                .anyMatch(line -> line.startsWith("lockstep: warning: ") && line.contains("add --writes"))
-                .anyMatch(line -> line.startsWith("lockstep join ") && line.endsWith(" --reader"));
+                .noneMatch(line -> line.startsWith("lockstep: warning: "))
+                .anyMatch(line -> line.startsWith("lockstep join ") && line.endsWith(" --reader --writes"));
     }
 
     @Test

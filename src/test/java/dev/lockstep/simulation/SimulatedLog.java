@@ -117,7 +117,7 @@ public final class SimulatedLog {
 
     /// Before any node starts.
     void foundWithWitness(Member witness) {
-        configurations.put(0L, new MemberList(0, membersAt(0), List.of(), Optional.of(witness), List.of()));
+        configurations.put(0L, new MemberList(0, membersAt(0), List.of(), Optional.of(witness), List.of(), List.of()));
     }
 
     // --- what a test does to it ---
@@ -155,6 +155,11 @@ public final class SimulatedLog {
             node.isRunning = false;
             worldChanged();
         }
+    }
+
+    /// Gives the log of a stopped node to its next store.
+    void renew(Member old, Member next) {
+        disks.put(next.store(), Objects.requireNonNull(disks.remove(old.store())));
     }
 
     /// From now on only members of one group hear each other; one in no group is alone.
@@ -292,7 +297,8 @@ public final class SimulatedLog {
 
     void change(MemberChange change, CompletableFuture<Void> done) {
         Member member = change.member();
-        if (change.standing() == Standing.LEARNER && currentMembers().contains(member)) {
+        if ((change.standing() == Standing.LEARNER || change.standing().isReader())
+                && currentMembers().contains(member)) {
             done.complete(null);
             return;
         }
@@ -313,7 +319,7 @@ public final class SimulatedLog {
     private MemberList after(MemberChange change) {
         MemberList now = listAt(lastIndex());
         Member member = change.member();
-        boolean isReader = change.standing() == Standing.READER;
+        boolean isReader = change.standing().isReader();
         return new MemberList(
                 lastIndex() + 1,
                 with(now.voters(), member, votes(change)),
@@ -321,7 +327,8 @@ public final class SimulatedLog {
                 change.standing() == Standing.WITNESS
                         ? Optional.of(member)
                         : now.witness().filter(one -> !one.equals(member)),
-                with(now.readers(), member, isReader));
+                with(now.readers(), member, isReader),
+                with(now.writers(), member, change.standing() == Standing.WRITING_READER));
     }
 
     private static List<Member> with(List<Member> members, Member member, boolean isIn) {

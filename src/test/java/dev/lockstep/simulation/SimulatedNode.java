@@ -122,7 +122,13 @@ final class SimulatedNode implements Consensus {
         MemberList known = log.listAt(disk.knownIndex);
         return knowsNone
                 ? new MemberList(disk.knownIndex, List.of(), List.of())
-                : new MemberList(disk.knownIndex, known.voters(), known.learners(), known.witness(), known.readers());
+                : new MemberList(
+                        disk.knownIndex,
+                        known.voters(),
+                        known.learners(),
+                        known.witness(),
+                        known.readers(),
+                        known.writers());
     }
 
     @Override

@@ -48,7 +48,8 @@ record MemberChanges(
             return failed("the cluster has a node " + change.member().node() + " with another store");
         }
         boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
-        if (isVoter && (change.standing() == Standing.LEARNER || change.standing() == Standing.READER)) {
+        if (isVoter
+                && (change.standing() == Standing.LEARNER || change.standing().isReader())) {
             // Ratis leaves such a node in the role of a follower, and closes its log at its next election.
             return CompletableFuture.completedFuture(now.getLogEntryIndex());
         }

@@ -25,6 +25,8 @@ final class RaftMembers {
 
     /// Marks a reader in the same list, as its address for administration, which no node uses.
     private static final String READER_MARK = "reader";
+    /// Marks a reader that writes, as its address for Ratis's data streams, which no node uses either.
+    private static final String WRITER_MARK = "writes";
 
     private RaftMembers() {}
 
@@ -75,9 +77,10 @@ final class RaftMembers {
     /// The members without a vote after the change.
     static List<RaftPeer> learners(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.LEARNER);
-        if (change.standing() == Standing.READER) {
+        if (change.standing().isReader()) {
             after.add(RaftPeer.newBuilder(peer(change.member()))
                     .setAdminAddress(READER_MARK)
+                    .setDataStreamAddress(change.standing() == Standing.WRITING_READER ? WRITER_MARK : "")
                     .build());
         }
         return after;
@@ -85,6 +88,10 @@ final class RaftMembers {
 
     static boolean isReader(RaftPeer peer) {
         return READER_MARK.equals(peer.getAdminAddress());
+    }
+
+    static boolean isWriter(RaftPeer peer) {
+        return WRITER_MARK.equals(peer.getDataStreamAddress());
     }
 
     /// The peers that have the given role after the change.

@@ -440,17 +440,17 @@ public final class RatisConsensus implements Consensus {
     @Override
     public MemberList members() {
         RaftConfiguration now = division.getRaftConf();
+        Collection<RaftPeer> learners = now.getAllPeers(RaftPeerRole.LISTENER);
         return new MemberList(
                 now.getLogEntryIndex(),
                 whereNow(now.getAllPeers()),
-                whereNow(now.getAllPeers(RaftPeerRole.LISTENER)),
+                whereNow(learners),
                 now.getAllPeers().stream()
                         .filter(RaftMembers::isWitness)
                         .findFirst()
                         .map(port::whereNow),
-                whereNow(now.getAllPeers(RaftPeerRole.LISTENER).stream()
-                        .filter(RaftMembers::isReader)
-                        .toList()));
+                whereNow(learners.stream().filter(RaftMembers::isReader).toList()),
+                whereNow(learners.stream().filter(RaftMembers::isWriter).toList()));
     }
 
     private List<Member> whereNow(Collection<RaftPeer> peers) {
