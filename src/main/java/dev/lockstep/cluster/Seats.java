@@ -10,6 +10,7 @@ import dev.lockstep.model.StoreId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// whenever one is free. The leader gives out one at a time, so no more than three vote. Thread-safe.
 public final class Seats {
     public static final String ASK = "seat.ask";
-    static final int VOTERS = 3;
+    public static final int VOTERS = 3;
 
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
@@ -77,28 +78,29 @@ public final class Seats {
     }
 
     /// Answers [#ASK].
-    public Bytes give(StoreId caller) throws IOException {
-        if (!isGiving.compareAndSet(false, true)) {
-            throw new IOException("another reader is taking a seat");
-        }
+    public Bytes answer(StoreId caller) throws IOException {
         try {
-            MemberList now = consensus.members();
-            Optional<Member> reader = now.readers().stream()
-                    .filter(one -> one.store().equals(caller))
-                    .findFirst();
-            if (reader.isEmpty()
-                    || !isAnyFree(now)
-                    || !self.node().equals(consensus.status().leader())) {
-                throw new IOException(self.node() + " has no seat to give");
-            }
-            MemberChange change = new MemberChange(reader.get(), MemberChange.Standing.VOTER);
-            var _ = PeerCalls.await(consensus.change(change), CHANGE_TIMEOUT);
+            var _ = PeerCalls.await(give(caller), CHANGE_TIMEOUT);
             return Bytes.EMPTY;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("stopping", interrupted);
-        } finally {
-            isGiving.set(false);
         }
+    }
+
+    /// @return completes once the reader votes
+    public CompletableFuture<Void> give(StoreId caller) {
+        if (!isGiving.compareAndSet(false, true)) {
+            return CompletableFuture.failedFuture(new IOException("another reader is taking a seat"));
+        }
+        MemberList now = consensus.members();
+        return now.readers().stream()
+                .filter(one -> one.store().equals(caller)
+                        && isAnyFree(now)
+                        && self.node().equals(consensus.status().leader()))
+                .findFirst()
+                .map(reader -> consensus.change(new MemberChange(reader, MemberChange.Standing.VOTER)))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException(self.node() + " has no seat to give")))
+                .whenComplete((_, _) -> isGiving.set(false));
     }
 }

@@ -18,7 +18,7 @@ record UpServices(NodeConfig config, PeerPort port, Consensus consensus) {
         Seats seats = new Seats(reception.self(), consensus, port);
         if (config.hasKeys()) {
             port.serve(Reception.PREFIX, reception.service(config.secret(), port));
-            port.serve(Seats.ASK, (caller, _, _) -> seats.give(caller.store().orElseThrow()));
+            port.serve(Seats.ASK, (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
         }
         if (config.secret().isEmpty() || terms.duty() != JoinTerms.Duty.WRITING_READER) {
             return Optional::empty;

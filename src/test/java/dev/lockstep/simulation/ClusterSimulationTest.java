@@ -66,6 +66,11 @@ final class ClusterSimulationTest {
         assertThat(Soak.run(1, FIXED / 3, MemberRoutine::script)).isEmpty();
     }
 
+    @Test
+    void threeVoteWhileServersRenewTheirKeysLeaveAndDie() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withSeats)).isEmpty();
+    }
+
     /// In a third of the seeds machines lose power.
     @Test
     void powerLossesTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.cluster.JoinTerms.Duty;
+import dev.lockstep.cluster.Seats;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
@@ -22,18 +23,66 @@ final class MemberRoutine {
     private long nowNanos = 700 * MILLI;
     private int lastToken;
 
-    private MemberRoutine(long seed) {
+    private MemberRoutine(long seed, boolean hasSeats) {
         this.random = new SplittableRandom(seed * 31 + 70);
-        this.hasWitness = random.nextInt(4) == 0;
-        this.machines = hasWitness ? 3 : 3 + random.nextInt(3);
+        this.hasWitness = !hasSeats && random.nextInt(4) == 0;
+        this.machines = hasWitness || hasSeats ? Seats.VOTERS : 3 + random.nextInt(3);
     }
 
     static Script script(long seed) {
-        MemberRoutine routine = new MemberRoutine(seed);
+        MemberRoutine routine = new MemberRoutine(seed, false);
         routine.write();
-        long snapshotEvery = routine.random.nextBoolean() ? 4 : Long.MAX_VALUE;
-        Setting setting = new Setting(seed, routine.machines, 1, true, snapshotEvery, 2 * MILLI, true);
-        return new Script(routine.hasWitness ? setting.withWitness() : setting, routine.lines);
+        return routine.toScript(seed);
+    }
+
+    /// A cluster of `lockstep up`: two readers write and wait for a seat, while the founders renew their keys, are
+    /// removed or die.
+    static Script withSeats(long seed) {
+        MemberRoutine routine = new MemberRoutine(seed, true);
+        routine.writeSeats();
+        return routine.toScript(seed);
+    }
+
+    private Script toScript(long seed) {
+        long snapshotEvery = random.nextBoolean() ? 4 : Long.MAX_VALUE;
+        Setting setting = new Setting(seed, machines, 1, true, snapshotEvery, 2 * MILLI, true);
+        return new Script(hasWitness ? setting.withWitness() : setting, lines);
+    }
+
+    private void writeSeats() {
+        then(new Happening.Weather(random.nextBoolean()));
+        then(new Happening.Joins(Duty.WRITING_READER));
+        then(new Happening.Joins(Duty.WRITING_READER));
+        for (int founder = 1; founder <= machines; founder++) {
+            int reader = machines + 1 + random.nextInt(2);
+            saves(founder);
+            saves(reader);
+            pause(2_000, 6_000);
+            int leaving = random.nextInt(4);
+            then(
+                    switch (leaving) {
+                        case 0 -> new Happening.Dies(founder);
+                        case 1 -> new Happening.Removes(reader, founder);
+                        default -> new Happening.RenewsKey(founder, Duty.WRITING_READER);
+                    });
+            if (leaving > 1) {
+                saves(founder);
+            }
+            disturbSeating(reader);
+        }
+        pause(22_000, 23_000);
+        then(new Happening.Healed());
+    }
+
+    private void disturbSeating(int reader) {
+        for (int left = random.nextInt(8); left > 0; left--) {
+            pause(0, 700);
+            then(
+                    random.nextInt(4) == 0
+                            ? new Happening.Killed(reader, 0)
+                            : new Happening.LeaderChanges(1 + random.nextInt(machines + 2)));
+        }
+        then(new Happening.Started(reader));
     }
 
     /// While one server is in trouble, contents get the fewest holders that they may.

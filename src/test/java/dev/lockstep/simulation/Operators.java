@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.cluster.Departure;
 import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberList;
 import dev.lockstep.content.ContentStore;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Administrators who give orders at any moment, and check each answer. For one thread.
@@ -96,7 +98,10 @@ final class Operators {
             case Happening.Gathers(int machine, int choice) -> gather(simulation.machine(machine), choice);
             case Happening.DiskFills(int machine, long freeBytes) ->
                 simulation.machine(machine).room().limit(freeBytes);
-            case Happening.Removes(int at, int machine) -> remove(simulation.machine(at), simulation.machine(machine));
+            case Happening.Removes(int at, int machine) ->
+                remove(simulation.machine(at), simulation.machine(machine), this::discard);
+            case Happening.RenewsKey(int machine, JoinTerms.Duty duty) ->
+                remove(simulation.machine(machine), simulation.machine(machine), left -> left.renewKey(duty));
             case Happening.Joins(JoinTerms.Duty duty) -> simulation.add(duty).start();
             case Happening.Dies(int machine) -> die(simulation.machine(machine), ASKED_MAX);
             case Happening.BoundsHistory _ -> {}
@@ -163,7 +168,8 @@ final class Operators {
 
     // --- members ---
 
-    private void remove(SimulatedMachine at, SimulatedMachine leaving) {
+    /// @param then takes the machine once it is removed
+    private void remove(SimulatedMachine at, SimulatedMachine leaving, Consumer<SimulatedMachine> then) {
         SimulatedProcess process = at.process();
         if (process != null
                 && !isRemoving
@@ -171,21 +177,26 @@ final class Operators {
                 && !process.members().servers().equals(List.of(leaving.member()))) {
             var _ = process.consensus()
                     .readIndex()
-                    .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, ASKED_MAX)));
+                    .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, then, ASKED_MAX)));
         }
     }
 
     /// As [Members#remove] does, which blocks.
-    private void prepare(SimulatedProcess process, SimulatedMachine leaving, long logIndex, int left) {
+    private void prepare(
+            SimulatedProcess process,
+            SimulatedMachine leaving,
+            long logIndex,
+            Consumer<SimulatedMachine> then,
+            int left) {
         Optional<Departure> departure = process.blocking(() -> Departure.survey(
                 process.members(), leaving.member(), logIndex, process.upkeep().survey()));
         if (left > 0 && departure.map(Departure::isPreparing).orElse(true)) {
-            process.later(ASK_AGAIN, () -> prepare(process, leaving, logIndex, left - 1));
+            process.later(ASK_AGAIN, () -> prepare(process, leaving, logIndex, then, left - 1));
         } else if (departure.isPresent() && departure.get().losses().isEmpty() && !isRemoving) {
             isRemoving = true;
             requireMajorityWithout(process, leaving);
             var _ = process.consensus().change(new MemberChange(leaving.member(), MemberChange.Standing.GONE));
-            awaitRemoval(leaving, ASKED_MAX);
+            awaitRemoval(leaving, then, ASKED_MAX);
         } else {
             simulation.tell(leaving, "stays a member", departure.map(Departure::losses));
         }
@@ -203,13 +214,13 @@ final class Operators {
         }
     }
 
-    private void awaitRemoval(SimulatedMachine leaving, int left) {
+    private void awaitRemoval(SimulatedMachine leaving, Consumer<SimulatedMachine> then, int left) {
         if (!simulation.log().membersAt(simulation.log().lastIndex()).contains(leaving.member())) {
             simulation.tell(leaving, "is removed", "");
-            discard(leaving);
+            then.accept(leaving);
             isRemoving = false;
         } else if (left > 0) {
-            simulation.time().after(ASK_AGAIN, () -> awaitRemoval(leaving, left - 1));
+            simulation.time().after(ASK_AGAIN, () -> awaitRemoval(leaving, then, left - 1));
         } else {
             isRemoving = false;
         }
@@ -315,6 +326,7 @@ final class Operators {
                 simulation.violation("node " + machine.number() + " has not joined");
             }
         }
+        judgeSeats();
         for (SimulatedProcess server : servers) {
             requireNothingStaged(server.machine());
             long versions = server.machine()
@@ -338,6 +350,20 @@ final class Operators {
             if (isOwed && holders <= servers.size() / 2) {
                 simulation.violation("confirmed, but on " + holders + " of " + servers.size() + " servers: " + content);
             }
+        }
+    }
+
+    /// No reader ever became a fourth voter, and none waits while a seat is free.
+    private void judgeSeats() {
+        for (long logIndex = 1; logIndex <= simulation.log().lastIndex(); logIndex++) {
+            MemberList before = simulation.log().listAt(logIndex - 1);
+            List<Member> voters = simulation.log().membersAt(logIndex);
+            if (voters.size() > Seats.VOTERS && before.readers().stream().anyMatch(voters::contains)) {
+                simulation.violation("a reader became one of " + voters.size() + " voters at " + logIndex);
+            }
+        }
+        if (members().voters().size() < Seats.VOTERS && !members().writers().isEmpty()) {
+            simulation.violation("a seat stays free beside " + members().writers());
         }
     }
 

@@ -138,12 +138,16 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// @param at the machine on which it is typed
         record Removes(int at, int machine) implements Order {}
 
+        /// As `lockstep renew-key`.
+        ///
+        /// @param duty with which the node joins again
+        record RenewsKey(int machine, JoinTerms.Duty duty) implements Order {}
+
         /// A new machine, with the next number, joins.
         record Joins(JoinTerms.Duty duty) implements Order {}
 
         /// The machine is lost with its disk as soon as the status says that any one may fail, and is then removed as
-        /// by
-        /// `lockstep members replace`.
+        /// by `lockstep members replace`.
         record Dies(int machine) implements Order {}
 
         /// As `history-count` on all nodes, from the beginning.

@@ -7,6 +7,7 @@ import dev.lockstep.folder.Kind;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.StoreId;
 import dev.lockstep.replica.PreviousRun;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,9 +28,9 @@ final class SimulatedMachine implements InstantSource {
     private static final int INDEXES_OF_OLDER_BUILD_MAX = 5;
     private static final long EPOCH_NANOS = 1_800_000_000_000_000_000L;
 
-    private final Member member;
+    private Member member;
     private final int number;
-    private final JoinTerms.Duty duty;
+    private JoinTerms.Duty duty;
     private final Setting setting;
     private final Simulation simulation;
     private final SimulatedDisk disk;
@@ -88,8 +89,25 @@ final class SimulatedMachine implements InstantSource {
         return duty == JoinTerms.Duty.WITNESS;
     }
 
+    /// Whether its changes are undone.
     boolean isReader() {
-        return duty.isReader();
+        return duty == JoinTerms.Duty.READER;
+    }
+
+    void seated() {
+        duty = JoinTerms.Duty.SERVER;
+    }
+
+    /// As [KeyRenewal#complete] and the start after it. The old store has been removed.
+    void renewKey(JoinTerms.Duty next) {
+        if (process != null) {
+            process.kill();
+        }
+        Member old = member;
+        member = new Member(old.node(), new StoreId("%08x%08x".formatted(incarnation, number)), old.address());
+        duty = next;
+        simulation.log().renew(old, member);
+        start();
     }
 
     JoinTerms.Duty duty() {

@@ -1,6 +1,8 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.cluster.JoinTerms.Duty;
 import dev.lockstep.cluster.Promotion;
+import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
@@ -28,14 +30,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The background loops of one process that decide about contents and members: pruning, counting and copying, the sweep
-/// of `staged/`, the deposit of a witness, and the promotion of a newcomer.
+/// of `staged/`, the deposit of a witness, the promotion of a newcomer, and the seats of `up`.
 final class SimulatedUpkeep {
     private static final Duration PROMOTION_PAUSE = Duration.ofMillis(100);
     private static final Map<String, Standing> STANDINGS = Map.of(
@@ -53,6 +57,7 @@ final class SimulatedUpkeep {
     private final HistoryKeeper keeper;
     private final StagedSweep sweep;
     private final HolderSurvey survey;
+    private final Seats seats;
     private OptionalLong caughtUpIndex = OptionalLong.empty();
 
     @FunctionalInterface
@@ -83,11 +88,12 @@ final class SimulatedUpkeep {
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
         this.sweep = new StagedSweep(process.contents(), search, process.replica(), consensus::readIndex);
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
+        this.seats = new Seats(machine.member(), consensus, new JoinCalls());
     }
 
     void start() {
         if (!simulation.log().isFounder(process.machine().member())) {
-            promote(new Promotion(
+            Promotion promotion = new Promotion(
                     process.machine().member(),
                     process.machine().duty(),
                     process.consensus(),
@@ -100,7 +106,11 @@ final class SimulatedUpkeep {
                             () -> caughtUpIndex,
                             process.replica(),
                             () -> process.machine().isReader() ? Precedence.THEIRS : Precedence.LOG),
-                    _ -> {}));
+                    _ -> {});
+            untilDone(PROMOTION_PAUSE, promotion::round);
+            if (process.machine().duty() == Duty.WRITING_READER) {
+                untilDone(PROMOTION_PAUSE, () -> seats.round(new Applicant(promotion, process.machine())));
+            }
         }
         if (process.machine().isWitness()) {
             Deposit deposit = new Deposit(process.contents(), new WitnessedServers());
@@ -131,12 +141,20 @@ final class SimulatedUpkeep {
         caughtUpIndex = OptionalLong.of(logIndex);
     }
 
-    private void promote(Promotion promotion) {
-        process.later(PROMOTION_PAUSE, () -> {
-            if (process.asking(promotion::round).isPresent()) {
-                promote(promotion);
-            }
-        });
+    private void untilDone(Duration pause, Callable<Optional<Duration>> round) {
+        process.later(pause, () -> process.asking(round).ifPresent(next -> untilDone(next, round)));
+    }
+
+    private record Applicant(Promotion promotion, SimulatedMachine machine) implements Seats.Applicant {
+        @Override
+        public boolean hasJoined() {
+            return promotion.hasJoined();
+        }
+
+        @Override
+        public void seated() {
+            machine.seated();
+        }
     }
 
     /// A member that is asked changes the member list, without invitations and keys.
@@ -150,8 +168,13 @@ final class SimulatedUpkeep {
                     || !simulation.log().isTogether(self, asked.machine().member())) {
                 return CompletableFuture.failedFuture(new IOException("no answer"));
             }
-            var _ = asked.consensus()
-                    .change(new MemberChange(self, Objects.requireNonNull(STANDINGS.get(method), method)));
+            if (method.equals(Seats.ASK)) {
+                var _ = asked.upkeep().seats.give(self.store());
+            } else if (!asked.members().readers().contains(self)) {
+                boolean writes = process.machine().duty() == Duty.WRITING_READER;
+                Standing standing = writes ? Standing.WRITING_READER : STANDINGS.get(method);
+                var _ = asked.consensus().change(new MemberChange(self, Objects.requireNonNull(standing, method)));
+            }
             return CompletableFuture.completedFuture(Bytes.EMPTY);
         }
 

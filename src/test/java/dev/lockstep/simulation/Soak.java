@@ -80,6 +80,9 @@ final class Soak {
         if (Boolean.getBoolean("lockstep.members")) {
             return MemberRoutine.script(seed);
         }
+        if (Boolean.getBoolean("lockstep.seats")) {
+            return MemberRoutine.withSeats(seed);
+        }
         if (Boolean.getBoolean("lockstep.all")) {
             return withAnyOptions(seed);
         }
