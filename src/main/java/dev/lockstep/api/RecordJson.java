@@ -52,7 +52,7 @@ public final class RecordJson {
         for (int i = 0; i < components.length; i++) {
             RecordComponent component = components[i];
             JsonNode field = json.path(name(component));
-            boolean isNull = (field.isMissingNode() || field.isNull())
+            boolean isNull = isAbsent(field, component.getType())
                     && component.getAnnotatedType().isAnnotationPresent(Nullable.class);
             types[i] = component.getType();
             values[i] = isNull ? null : value(field, component.getGenericType());
@@ -63,6 +63,14 @@ public final class RecordJson {
         } catch (ReflectiveOperationException bug) {
             throw new IllegalStateException("cannot read " + type, bug);
         }
+    }
+
+    /// A value of another type must not become false or 0, which mean something else than null.
+    private static boolean isAbsent(JsonNode field, Class<?> type) {
+        return field.isMissingNode()
+                || field.isNull()
+                || (type == Boolean.class && field.asBooleanOpt().isEmpty())
+                || (Number.class.isAssignableFrom(type) && field.asLongOpt().isEmpty());
     }
 
     private static String name(RecordComponent component) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -74,6 +75,15 @@ final class RecordJsonTest {
         assertThat(older.ownersUnset()).isEmpty();
         assertThat(older.loosePlaces()).isEmpty();
         assertThat(older.undone().changes()).isZero();
+    }
+
+    /// Only `false` makes a rewind, and 0 is a log index.
+    @ParameterizedTest
+    @ValueSource(strings = {"\"yes\"", "\"\"", "{}", "[true]"})
+    void valueOfAnotherTypeCountsAsMissing(String value) {
+        JsonNode body = JSON.readTree("{\"to\": 7, \"plan\": %1$s, \"now\": %1$s}".formatted(value));
+
+        assertThat(RecordJson.read(body, Orders.Revert.class)).isEqualTo(new Orders.Revert("7", "", false, null, null));
     }
 
     @Test
