@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -51,8 +52,9 @@ final class AccessResources {
     }
 
     void link(ApiCall call) throws IOException, InterruptedException {
-        Person person =
-                new Person(call.body().path("name").asString(Person.BROWSER), Role.parse(call.required("role")));
+        Orders.SignIn order = call.body(Orders.SignIn.class);
+        Role role = Role.parse(ApiCall.required("role", order.role()));
+        Person person = new Person(Objects.requireNonNullElse(order.name(), Person.BROWSER), role);
         String page = home.get();
         boolean isOpen = page.startsWith("http://");
         call.order(() -> Optional.of(isOpen ? page : page + SIGN_IN.substring(1) + "?link=" + access.link(person)));

@@ -106,20 +106,12 @@ final class ApiCall {
         return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
     }
 
-    JsonNode body() {
-        return body;
-    }
-
     /// @param type one of [Orders]
     <T extends Record> T body(Class<T> type) {
         return RecordJson.read(body, type);
     }
 
-    /// A text in the body.
-    String required(String name) {
-        return required(name, body.path(name).asString(""));
-    }
-
+    /// @param value of the field `name` in the body
     static String required(String name, String value) {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("the body must name a " + name);

@@ -39,6 +39,9 @@ public final class Orders {
     public record Decide(
             String copy, String copyRevision, @Nullable String fileRevision, String keep) {}
 
+    /// Moves or copies an entry.
+    public record Relocate(String to) {}
+
     /// Removes or replaces a member.
     public record Dismiss(String node, boolean force) {}
 
@@ -55,4 +58,9 @@ public final class Orders {
     public record Grant(String name, String role, String secret) {}
 
     public record Revoke(String name) {}
+
+    /// Asks for a link that signs a browser in.
+    ///
+    /// @param name of the person at that browser; null for the usual one
+    public record SignIn(String role, @Nullable String name) {}
 }

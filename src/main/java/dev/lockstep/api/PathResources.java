@@ -30,12 +30,12 @@ final class PathResources {
     }
 
     void copy(ApiCall call) throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(call.body().path("to").asString(""));
+        RelativePath to = PathParameter.shown(call.body(Orders.Relocate.class).to());
         WriteResources.tell(edits(call).copy(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 
     void move(ApiCall call) throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(call.body().path("to").asString(""));
+        RelativePath to = PathParameter.shown(call.body(Orders.Relocate.class).to());
         WriteResources.tell(edits(call).move(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 

@@ -334,11 +334,7 @@ final class ApiClient {
 
     /// @param order one of [Orders]
     Answer post(String path, Record order, Duration timeout) throws IOException {
-        return post(path, RecordJson.write(order), timeout);
-    }
-
-    Answer post(String path, String body, Duration timeout) throws IOException {
-        return post(path, body, timeout, null);
+        return post(path, order, timeout, null);
     }
 
     /// Waits until the changes so far are in the folder of every server that answers.
@@ -363,13 +359,13 @@ final class ApiClient {
 
     /// @param ifMatch required current revision, null for any
     Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
-        return post(path, RecordJson.write(new Orders.Timed(timeout.toMillis())), timeout, ifMatch);
+        return post(path, new Orders.Timed(timeout.toMillis()), timeout, ifMatch);
     }
 
-    private Answer post(String path, String body, Duration timeout, @Nullable String ifMatch) throws IOException {
+    private Answer post(String path, Record order, Duration timeout, @Nullable String ifMatch) throws IOException {
         String fields = JSON + (ifMatch == null ? "" : "If-Match: \"" + ifMatch + "\"\r\n");
         try (ProgressLine _ = new ProgressLine(this::work)) {
-            return whole(send("POST", path, fields, body, timeout.plusSeconds(10)));
+            return whole(send("POST", path, fields, RecordJson.write(order), timeout.plusSeconds(10)));
         }
     }
 
@@ -428,11 +424,6 @@ final class ApiClient {
         } catch (JacksonException notJson) {
             return MissingNode.getInstance();
         }
-    }
-
-    /// The body of a request.
-    static String json(Object order) {
-        return JsonMapper.shared().writeValueAsString(order);
     }
 
     Address address() {

@@ -1,6 +1,5 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.RecordJson;
 import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -198,11 +197,7 @@ final class ApiOptions {
 
     /// Sends a POST request and prints the result by [#print].
     int order(String path, Record order, Duration timeout, String done) throws InterruptedException {
-        return order(path, RecordJson.write(order), timeout, done);
-    }
-
-    int order(String path, String body, Duration timeout, String done) throws InterruptedException {
-        return run(client -> print(client.post(path, body, timeout), done));
+        return run(client -> print(client.post(path, order, timeout), done));
     }
 
     /// Prints the result of an order: the command for another server that the node returns, or else `done`.

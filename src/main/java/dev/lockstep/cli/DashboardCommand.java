@@ -1,10 +1,11 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -88,9 +89,9 @@ final class DashboardCommand implements Callable<Integer> {
     private int add(ApiClient node, List<Link> links) throws IOException {
         String link;
         try {
-            link = ApiClient.parse(node.post(LINK, ApiClient.json(Map.of("role", role, "name", name)), TIMEOUT))
-                    .path("command")
-                    .asString();
+            Responses.Done made =
+                    node.post(LINK, new Orders.SignIn(role, name), TIMEOUT).as(Responses.Done.class);
+            link = Objects.requireNonNullElse(made.command(), "");
         } catch (ApiClient.Refused refused) {
             if (isForAll) {
                 throw refused;
@@ -99,9 +100,7 @@ final class DashboardCommand implements Callable<Integer> {
             return ExitCode.FAILED;
         }
         // The first folder's link does not wait for the status of a busy node.
-        String folder = isForAll || !links.isEmpty()
-                ? ApiClient.parse(node.get("/v1/status")).path("folder").asString()
-                : "";
+        String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(
                 query < 0

@@ -1,7 +1,11 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.RecordJson;
+import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
+import dev.lockstep.node.IgnoreCheck;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.node.StateUse;
 import dev.lockstep.overview.ClusterView;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
@@ -15,8 +19,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 @Command(
         name = "doctor",
@@ -66,27 +68,27 @@ final class DoctorCommand implements Callable<Integer> {
     private void checkNode(ApiOptions node, Findings findings) throws InterruptedException {
         try {
             ApiClient client = node.connect();
-            JsonNode status = ApiClient.parse(client.get("/v1/status"));
-            findings.good(status.path("node").asString() + " runs and answers at " + client.address());
+            NodeStatus status = client.status();
+            findings.good(status.node() + " runs and answers at " + client.address());
             StatusCheck.run(status, findings);
-            for (JsonNode part : ifOffered(client.get("/v1/room")).path("parts")) {
-                if (part.path("bytes").asLong() > 0) {
-                    findings.good(Table.size(part.path("bytes").asLong()) + " in "
-                            + part.path("part").asString() + "/: "
-                            + part.path("bound").asString());
+            for (StateUse part : ifOffered(client.get("/v1/room"), Responses.StateParts.class)
+                    .parts()) {
+                if (part.bytes() > 0) {
+                    findings.good(Table.size(part.bytes()) + " in " + part.part() + "/: " + part.bound());
                 }
             }
-            JsonNode cluster = ApiClient.parse(client.get("/v1/cluster"));
+            ClusterView cluster = client.cluster();
             checkCluster(cluster, findings);
             for (PlaceOffers.Offer offer : new PlaceOffers(client, cluster).all()) {
                 findings.warning(offer.fact() + ", and not here", "if this server needs it: " + offer.command());
             }
-            LineCheck.run(
-                    ifOffered(client.post("/v1/lines", "{}", LINES_TIMEOUT)).path("lines"), findings);
-            for (JsonNode problem : ifOffered(client.get("/v1/ignored")).path("problems")) {
-                findings.warning(".lockstepignore: " + problem.asString(), "see docs/ignore.md");
+            ApiClient.Answer trials = client.post("/v1/lines", new Orders.Empty(), LINES_TIMEOUT);
+            LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
+            for (String problem : ifOffered(client.get("/v1/ignored"), IgnoreCheck.Ruling.class)
+                    .problems()) {
+                findings.warning(".lockstepignore: " + problem, "see docs/ignore.md");
             }
-            FolderCheck.run(Path.of(status.path("folder").asString()), findings);
+            FolderCheck.run(Path.of(status.folder()), findings);
         } catch (ApiClient.Unreachable silent) {
             findings.problem(silent.fact(), silent.wayOut());
             checkConfiguration(node.configuration(), findings);
@@ -102,20 +104,18 @@ final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /// Empty if the resource is for administrators only, or the node is an older build that lacks it.
-    private static JsonNode ifOffered(ApiClient.Answer answer) throws IOException {
+    /// Has no values if the resource is for administrators only, or the node is an older build that lacks it.
+    private static <T extends Record> T ifOffered(ApiClient.Answer answer, Class<T> type) throws IOException {
         boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
                 && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
-        return isOffered ? ApiClient.parse(answer) : MissingNode.getInstance();
+        return isOffered ? answer.as(type) : ApiClient.read("", type);
     }
 
-    private void checkCluster(JsonNode cluster, Findings findings) {
-        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(RecordJson.read(cluster, ClusterView.class)));
-        for (JsonNode other : cluster.path("nodes")) {
-            if (!other.path("answers").asBoolean(true)) {
-                findings.warning(
-                        other.path("node").asString() + ": " + other.path("why").asString(),
-                        "lockstep status says what to do");
+    private void checkCluster(ClusterView cluster, Findings findings) {
+        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(cluster));
+        for (ClusterView.Row other : cluster.nodes()) {
+            if (!other.answers()) {
+                findings.warning(other.node() + ": " + other.why(), "lockstep status says what to do");
             }
         }
     }

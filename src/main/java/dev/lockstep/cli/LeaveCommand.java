@@ -46,9 +46,7 @@ final class LeaveCommand implements Callable<Integer> {
     }
 
     private int leave(ApiClient client, NodeConfig config, Path file) throws IOException, InterruptedException {
-        String answering =
-                ApiClient.parse(client.get("/v1/status")).path("folder").asString("");
-        if (!answering.equals(config.folder().toString())) {
+        if (!client.status().folder().equals(config.folder().toString())) {
             throw new IOException("the node that answers is not that of " + file + ": use `lockstep members remove`");
         }
         if (!isForced && client.sync(PATIENCE).statusCode() != HttpURLConnection.HTTP_OK) {

@@ -1,19 +1,17 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.RecordJson;
 import dev.lockstep.cluster.LineTrial;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import tools.jackson.databind.JsonNode;
 
 /// Turns the measurements of the lines into findings of `lockstep doctor`.
 final class LineCheck {
     private LineCheck() {}
 
     /// A member that does not answer at all is reported by the cluster's status.
-    static void run(JsonNode lines, Findings findings) {
-        for (JsonNode one : lines) {
-            LineTrial line = RecordJson.read(one, LineTrial.class);
+    static void run(List<LineTrial> lines, Findings findings) {
+        for (LineTrial line : lines) {
             String name = "the line to " + line.node();
             switch (line.passes()) {
                 case "small" ->

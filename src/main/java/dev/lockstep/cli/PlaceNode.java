@@ -1,15 +1,20 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
+import dev.lockstep.node.NodeStatus;
 import dev.lockstep.state.Places;
+import dev.lockstep.verify.PathProblem;
+import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
+import java.util.stream.Collectors;
 
 /// The running node, as `lockstep place` uses it. Nothing that it accepts deletes an entry in the cluster without the
 /// user's consent. One thread.
@@ -32,17 +37,13 @@ final class PlaceNode {
     }
 
     Path folder() throws IOException {
-        return Path.of(status().path("folder").asString()).toRealPath();
-    }
-
-    private JsonNode status() throws IOException {
-        return ApiClient.parse(client.get("/v1/status"));
+        return Path.of(client.status().folder()).toRealPath();
     }
 
     /// Returns when the node has compared its folder, and has placed all that it can.
-    JsonNode settle() throws IOException {
-        String scan = "{\"scan\":true,\"timeoutMillis\":" + SYNC_MAX.toMillis() + "}";
-        return ApiClient.parse(client.post("/v1/sync", scan, SYNC_MAX));
+    SyncReport settle() throws IOException {
+        Orders.Sync scan = new Orders.Sync(false, false, true, SYNC_MAX.toMillis());
+        return client.post("/v1/sync", scan, SYNC_MAX).as(SyncReport.class);
     }
 
     /// Names the cluster's entries of a place that none of the copies has, and asks whether they may be deleted. While
@@ -51,13 +52,13 @@ final class PlaceNode {
     /// @throws IOException if the user does not agree
     void requireComplete(Places.Mount place, List<Path> copies) throws IOException {
         settle();
-        JsonNode status = status();
-        if (!status.path("deletionsHalted").isString()) {
+        NodeStatus status = client.status();
+        if (status.deletionsHalted() == null) {
             return;
         }
-        Set<String> waiting = new HashSet<>(status.path("unplaceable").findValuesAsString("path"));
-        List<String> missing = new MissingEntries(
-                        client, waiting, status.path("placedIndex").asLong())
+        Set<String> waiting =
+                status.unplaceable().stream().map(PathProblem::path).collect(Collectors.toSet());
+        List<String> missing = new MissingEntries(client, waiting, status.placedIndex())
                 .below(name(place), copies).stream()
                         .filter(path -> !givenUp.contains(path))
                         .toList();
@@ -81,12 +82,13 @@ final class PlaceNode {
     void accept(Places.Mount place) throws IOException, InterruptedException {
         // The node has to find the other disk before it can accept it, which this also waits for.
         requireComplete(place, List.of(place.point()));
-        ApiClient.parse(client.post("/v1/disks/" + PathArgument.encode(name(place)), "{}", SYNC_MAX));
+        client.post("/v1/disks/" + PathArgument.encode(name(place)), new Orders.Empty(), SYNC_MAX)
+                .as(Responses.Done.class);
         long begun = System.nanoTime();
-        while (status().path("toPlace").asInt() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {
+        while (client.status().toPlace() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {
             Thread.sleep(ASK_AGAIN);
         }
-        settle().path("unsettled").forEach(line -> NodeRun.tell("not settled: " + line.asString()));
+        settle().unsettled().forEach(line -> NodeRun.tell("not settled: " + line));
     }
 
     private static String name(Places.Mount place) {

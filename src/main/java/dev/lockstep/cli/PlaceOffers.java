@@ -1,11 +1,11 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.overview.ClusterView;
+import dev.lockstep.overview.OfferedPlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /// The places that other members have and this server lacks, each with the command that makes it here. Nothing is
 /// mounted, and the paths are untrusted text.
@@ -16,18 +16,17 @@ final class PlaceOffers {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
 
     private final ApiClient node;
-    private final JsonNode cluster;
+    private final ClusterView cluster;
 
     record Offer(String fact, String command) {}
 
-    /// @param cluster the node's answer to `/v1/cluster`
-    PlaceOffers(ApiClient node, JsonNode cluster) {
+    PlaceOffers(ApiClient node, ClusterView cluster) {
         this.node = node;
         this.cluster = cluster;
     }
 
     static PlaceOffers of(ApiClient node) throws IOException {
-        return new PlaceOffers(node, ApiClient.parse(node.get("/v1/cluster")));
+        return new PlaceOffers(node, node.cluster());
     }
 
     /// Prints the offers of a node that has just been started. A failure does not end the command, or the node.
@@ -48,15 +47,14 @@ final class PlaceOffers {
 
     /// Also true for the only member. A node that has just joined may know no member yet.
     private boolean hasHeardOthers() {
-        int members = cluster.path("nodes").size();
+        int members = cluster.nodes().size();
         return members > 0 && members - unheard().size() >= Math.min(members, 2);
     }
 
     private List<String> unheard() {
-        return cluster.path("nodes")
-                .valueStream()
-                .filter(member -> !member.path("version").isString())
-                .map(member -> member.path("node").asString())
+        return cluster.nodes().stream()
+                .filter(member -> member.version() == null)
+                .map(ClusterView.Row::node)
                 .toList();
     }
 
@@ -65,7 +63,7 @@ final class PlaceOffers {
         tellOffers();
         if (!unheard().isEmpty()) {
             NodeRun.tell("no answer from " + String.join(", ", unheard()) + ", which may have further places in "
-                    + ShellWord.of(cluster.path("folder").asString()));
+                    + ShellWord.of(cluster.folder()));
         }
     }
 
@@ -75,13 +73,13 @@ final class PlaceOffers {
 
     /// Empty for an ordinary user, and from an older build.
     List<Offer> all() {
-        return cluster.path("offeredPlaces").valueStream().map(this::offer).toList();
+        return cluster.offeredPlaces().stream().map(this::offer).toList();
     }
 
-    private Offer offer(JsonNode place) {
-        String directory = place.path("directory").asString();
-        String name = place.path("name").asString();
-        String nodes = place.path("nodes").valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
+    private Offer offer(OfferedPlace place) {
+        String directory = place.directory();
+        String name = place.name();
+        String nodes = String.join(", ", place.nodes());
         boolean isOwnName = directory.substring(directory.lastIndexOf('/') + 1).equals(name);
         return new Offer(
                 ShellWord.of(directory) + " is a place on " + nodes,
@@ -91,7 +89,7 @@ final class PlaceOffers {
 
     /// The option that leads a command to this node from any directory.
     private String selection() {
-        String folder = cluster.path("folder").asString();
+        String folder = cluster.folder();
         Path first = Candidate.usualConfiguration();
         if (Folders.of(Path.of(folder), first).isEmpty()) {
             return " --api " + ShellWord.of(node.address().toString());

@@ -1,11 +1,14 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.node.LoosePlace;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.verify.PathProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 
 /// Checks the status of a running node and the limits of its process.
 final class StatusCheck {
@@ -14,63 +17,58 @@ final class StatusCheck {
 
     private StatusCheck() {}
 
-    static void run(JsonNode status, Findings findings) {
-        if (status.path("hasQuorum").asBoolean()) {
+    static void run(NodeStatus status, Findings findings) {
+        if (status.hasQuorum()) {
             findings.good("a majority of the members is connected");
         } else {
             findings.problem(
                     "no majority of the members is connected: changes wait",
                     "start the other nodes, and check that port and firewall let them through: lockstep members");
         }
-        status.path("misfits").forEach(why -> findings.problem(why.asString(), "see docs/upgrading.md"));
-        for (JsonNode place : status.path("loosePlaces")) {
+        status.misfits().forEach(why -> findings.problem(why, "see docs/upgrading.md"));
+        for (LoosePlace place : status.loosePlaces()) {
             findings.problem("the place " + looseness(place), "mend it: " + mending(place));
         }
-        if (!status.path("deletionsHalted").isNull()) {
+        if (status.deletionsHalted() != null) {
             findings.problem(
-                    "deletions are halted: " + status.path("deletionsHalted").asString(),
+                    "deletions are halted: " + status.deletionsHalted(),
                     "bring the files back, or if they were deleted on purpose: lockstep resume --deletions");
         }
-        if (!status.path("watch").asString().equals("ok")) {
+        if (!status.watch().equals("ok")) {
             findings.warning(
-                    "changes are found late: " + status.path("watchReason").asString(),
+                    "changes are found late: " + status.watchReason(),
                     "raise the limit: sysctl fs.inotify.max_user_watches=1048576");
         }
-        if (status.path("noLeases").isString()) {
-            findings.warning(status.path("noLeases").asString(), "see docs/open-files.md");
+        if (status.noLeases() != null) {
+            findings.warning(status.noLeases(), "see docs/open-files.md");
         }
-        entries(status.path("unplaceable"), "cannot be written into the folder", findings);
-        entries(status.path("noRoom"), "do not fit on a majority of the servers", findings);
-        entries(status.path("unreadable"), "cannot be read", findings);
-        String owners = status.path("ownersUnset").asString("");
+        entries(status.unplaceable(), "cannot be written into the folder", findings);
+        entries(status.noRoom(), "do not fit on a majority of the servers", findings);
+        entries(status.unreadable(), "cannot be read", findings);
+        String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
             findings.warning("owners or rights are not as agreed: " + owners, "see docs/owner.md");
         }
-        if (status.path("conflicts").asLong() > 0) {
-            findings.warning(status.path("conflicts") + " conflict copies wait for a decision", "lockstep conflicts");
+        if (status.conflicts() > 0) {
+            findings.warning(status.conflicts() + " conflict copies wait for a decision", "lockstep conflicts");
         }
-        new UndoneText(status.path("undone")).check(findings);
-        openFiles(status.path("pid").asLong(), findings);
+        new UndoneText(status.undone()).check(findings);
+        openFiles(status.pid(), findings);
     }
 
-    /// @param place one of `loosePlaces`
-    static String looseness(JsonNode place) {
-        return place.path("directory").asString() + " is not replicated: "
-                + place.path("reason").asString();
+    static String looseness(LoosePlace place) {
+        return place.directory() + " is not replicated: " + place.reason();
     }
 
     /// The command for a loose place, quoted for a shell.
-    static String mending(JsonNode place) {
-        return "sudo lockstep place " + ShellWord.of(place.path("directory").asString());
+    static String mending(LoosePlace place) {
+        return "sudo lockstep place " + ShellWord.of(place.directory());
     }
 
-    private static void entries(JsonNode problems, String what, Findings findings) {
+    private static void entries(List<PathProblem> problems, String what, Findings findings) {
         if (!problems.isEmpty()) {
-            JsonNode first = problems.get(0);
-            findings.problem(
-                    problems.size() + " entries " + what + ", such as "
-                            + first.path("path").asString(),
-                    first.path("reason").asString());
+            PathProblem first = problems.getFirst();
+            findings.problem(problems.size() + " entries " + what + ", such as " + first.path(), first.reason());
         }
     }
 

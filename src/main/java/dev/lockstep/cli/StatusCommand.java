@@ -1,6 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.RecordJson;
+import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "status", description = "Show the state of the cluster and its nodes, and what to do about problems.")
 final class StatusCommand implements Callable<Integer> {
@@ -62,14 +61,14 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private int printText(List<ApiClient> clients) throws IOException {
-        JsonNode cluster = null;
-        Map<String, JsonNode> statuses = new TreeMap<>();
+        ClusterView cluster = null;
+        Map<String, NodeStatus> statuses = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         for (ApiClient client : clients) {
             try {
-                JsonNode status = ApiClient.parse(client.get("/v1/status"));
-                statuses.put(status.path("node").asString(), status);
-                cluster = cluster == null ? ApiClient.parse(client.get("/v1/cluster")) : cluster;
+                NodeStatus status = client.status();
+                statuses.put(status.node(), status);
+                cluster = cluster == null ? client.cluster() : cluster;
             } catch (ApiClient.Refused refused) {
                 failures.add(client.address() + ": " + refused.getMessage());
             }
@@ -81,6 +80,6 @@ final class StatusCommand implements Callable<Integer> {
         if (cluster == null || !failures.isEmpty()) {
             return ExitCode.FAILED;
         }
-        return isCheck ? ExitCode.of(RecordJson.read(cluster, ClusterView.class)) : ExitCode.OK;
+        return isCheck ? ExitCode.of(cluster) : ExitCode.OK;
     }
 }

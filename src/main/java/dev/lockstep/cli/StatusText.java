@@ -1,13 +1,19 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.model.Build;
+import dev.lockstep.node.LoosePlace;
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.ClusterView;
+import dev.lockstep.overview.LargeTransfer;
+import dev.lockstep.overview.Verdict;
+import dev.lockstep.verify.PathProblem;
+import dev.lockstep.verify.SelfCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 
 /// Formats the state of the cluster: the verdict and the recommended steps, a table of the members, and entries
 /// with problems.
@@ -22,66 +28,66 @@ final class StatusText {
 
     private StatusText() {}
 
-    /// @param cluster  response of the API
     /// @param statuses of the nodes that were asked directly, by node id
-    static String of(JsonNode cluster, Map<String, JsonNode> statuses) {
+    static String of(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, HEAD);
     }
 
     /// With the columns of the first release, in their order.
-    static String wide(JsonNode cluster, Map<String, JsonNode> statuses) {
+    static String wide(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, WIDE_HEAD);
     }
 
-    private static String of(JsonNode cluster, Map<String, JsonNode> statuses, List<String> head) {
+    private static String of(ClusterView cluster, Map<String, NodeStatus> statuses, List<String> head) {
         StringBuilder text = new StringBuilder();
-        appendVerdict(text, cluster.path("verdict"));
+        appendVerdict(text, cluster.verdict());
         text.append('\n');
         List<List<String>> rows = new ArrayList<>(List.of(head));
-        cluster.path("nodes")
+        cluster.nodes()
                 .forEach(node ->
                         rows.add(head.stream().map(column -> cell(node, column)).toList()));
         appendTable(text, rows);
-        appendBuilds(text, cluster.path("nodes"));
-        cluster.path("transfers").forEach(transfer -> appendTransfer(text, transfer));
+        appendBuilds(text, cluster.nodes());
+        cluster.transfers().forEach(transfer -> appendTransfer(text, transfer));
         statuses.forEach((node, status) -> appendTroubles(text, node, status));
         return text.toString();
     }
 
-    private static void appendVerdict(StringBuilder text, JsonNode verdict) {
-        String when =
-                verdict.path("when").isNull() ? "" : " " + verdict.path("when").asString();
+    private static void appendVerdict(StringBuilder text, Verdict verdict) {
+        String when = verdict.when() == null ? "" : " " + verdict.when();
         StringBuilder title = new StringBuilder();
-        append(title, "", verdict.path("title").asString() + when);
+        append(title, "", verdict.title() + when);
         text.append(Screen.OUT.paint(
-                        Screen.Colour.ofTone(verdict.path("tone").asString()),
-                        title.toString().stripTrailing()))
+                        Screen.Colour.ofTone(verdict.tone()), title.toString().stripTrailing()))
                 .append('\n');
-        append(text, "", verdict.path("text").asString());
+        append(text, "", verdict.text());
         int number = 0;
-        for (JsonNode step : verdict.path("steps")) {
-            append(text, "  " + ++number + ". ", step.path("text").asString());
-            if (!step.path("command").isNull()) {
-                text.append("       ").append(step.path("command").asString()).append('\n');
+        for (Verdict.Advice step : verdict.steps()) {
+            append(text, "  " + ++number + ". ", step.text());
+            if (step.command() != null) {
+                text.append("       ").append(step.command()).append('\n');
             }
         }
-        if (!verdict.path("warning").isNull()) {
-            append(text, "", verdict.path("warning").asString());
+        if (verdict.warning() != null) {
+            append(text, "", verdict.warning());
         }
-        verdict.path("also").forEach(line -> append(text, "", line.asString()));
+        verdict.also().forEach(line -> append(text, "", line));
     }
 
-    private static String cell(JsonNode node, String column) {
-        return switch (column) {
-            case "ROLE" -> node.path("reader").asBoolean(false) ? "reader" : text(node, "role");
-            case "STATE" -> text(node, "why") + (node.path("note").isNull() ? "" : " (" + text(node, "note") + ")");
-            case "TO PLACE" -> text(node, "toPlace");
-            default -> text(node, column.toLowerCase(Locale.ROOT));
+    private static String cell(ClusterView.Row node, String column) {
+        Object value = switch (column) {
+            case "NODE" -> node.node();
+            case "ROLE" -> node.reader() ? "reader" : node.role();
+            case "STATE" -> node.why() + (node.note() == null ? "" : " (" + node.note() + ")");
+            case "PLACED" -> node.placed();
+            case "BEHIND" -> node.behind();
+            case "PENDING" -> node.pending();
+            case "TO PLACE" -> node.toPlace();
+            case "ENTRIES" -> node.entries();
+            case "ADDRESS" -> node.address();
+            default -> throw new IllegalArgumentException(column);
         };
-    }
-
-    private static String text(JsonNode node, String field) {
-        return node.path(field).isNull() ? "-" : node.path(field).asString();
+        return Objects.toString(value, "-");
     }
 
     /// Wraps the last column.
@@ -120,33 +126,28 @@ final class StatusText {
         text.append(line.toString().stripTrailing()).append('\n');
     }
 
-    private static void appendTransfer(StringBuilder text, JsonNode transfer) {
-        long bytes = transfer.path("bytes").asLong();
-        String file = transfer.path("path").isString() ? text(transfer, "path") : "a file";
-        for (JsonNode share : transfer.path("to")) {
+    private static void appendTransfer(StringBuilder text, LargeTransfer transfer) {
+        long bytes = transfer.bytes();
+        String file = Objects.toString(transfer.path(), "a file");
+        for (LargeTransfer.Share share : transfer.to()) {
             String progress = "%s from %s, %d %% of %s"
-                    .formatted(
-                            file,
-                            text(transfer, "from"),
-                            100 * share.path("bytes").asLong() / Math.max(1, bytes),
-                            Table.size(bytes));
-            if (share.path("secondsLeft").isNumber()) {
-                long seconds = share.path("secondsLeft").asLong();
-                progress += " at " + Table.rate(share.path("bytesPerSecond").asLong()) + ", "
+                    .formatted(file, transfer.from(), 100 * share.bytes() / Math.max(1, bytes), Table.size(bytes));
+            if (share.secondsLeft() != null && share.bytesPerSecond() != null) {
+                long seconds = share.secondsLeft();
+                progress += " at " + Table.rate(share.bytesPerSecond()) + ", "
                         + (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " left";
             }
-            line(text, text(share, "node"), "receives", progress);
+            line(text, share.node(), "receives", progress);
         }
     }
 
     /// Only while the members run different builds.
-    private static void appendBuilds(StringBuilder text, JsonNode nodes) {
+    private static void appendBuilds(StringBuilder text, List<ClusterView.Row> nodes) {
         Map<String, List<String>> runners = new LinkedHashMap<>();
-        for (JsonNode node : nodes) {
-            if (node.path("version").isString()) {
-                String commit = node.path("commit").isString() ? text(node, "commit") : "";
-                runners.computeIfAbsent(Build.text(text(node, "version"), commit), _ -> new ArrayList<>())
-                        .add(text(node, "node"));
+        for (ClusterView.Row node : nodes) {
+            if (node.version() != null) {
+                String build = Build.text(node.version(), Objects.toString(node.commit(), ""));
+                runners.computeIfAbsent(build, _ -> new ArrayList<>()).add(node.node());
             }
         }
         if (runners.size() > 1) {
@@ -156,54 +157,48 @@ final class StatusText {
         }
     }
 
-    private static void appendTroubles(StringBuilder text, String node, JsonNode status) {
-        for (JsonNode place : status.path("loosePlaces")) {
+    private static void appendTroubles(StringBuilder text, String node, NodeStatus status) {
+        for (LoosePlace place : status.loosePlaces()) {
             line(text, node, "loose place", StatusCheck.looseness(place) + "; mend it: " + StatusCheck.mending(place));
         }
-        if (status.path("noLeases").isString()) {
-            line(text, node, "warning", status.path("noLeases").asString());
+        if (status.noLeases() != null) {
+            line(text, node, "warning", status.noLeases());
         }
-        if (!status.path("watch").asString().equals("ok")) {
-            line(text, node, "watch degraded", status.path("watchReason").asString());
+        if (!status.watch().equals("ok")) {
+            line(text, node, "watch degraded", Objects.toString(status.watchReason(), ""));
         }
-        if (!status.path("deletionsHalted").isNull()) {
-            line(text, node, "deletions halted", status.path("deletionsHalted").asString());
+        if (status.deletionsHalted() != null) {
+            line(text, node, "deletions halted", status.deletionsHalted());
         }
-        List<String> pending = new ArrayList<>();
-        status.path("pendingPaths").forEach(path -> pending.add(path.asString()));
-        appendLines(text, node, "pending", pending, status.path("pending").asInt());
-        problems(text, node, "cannot be placed", status.path("unplaceable"));
-        problems(text, node, "waits for room", status.path("noRoom"));
-        problems(text, node, "cannot be read", status.path("unreadable"));
-        problems(text, node, "not supported", status.path("unsupported"));
-        String owners = status.path("ownersUnset").asString();
+        appendLines(text, node, "pending", status.pendingPaths(), status.pending());
+        problems(text, node, "cannot be placed", status.unplaceable());
+        problems(text, node, "waits for room", status.noRoom());
+        problems(text, node, "cannot be read", status.unreadable());
+        problems(text, node, "not supported", status.unsupported());
+        String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
             line(text, node, "owner", owners + " (docs/owner.md)");
         }
-        new UndoneText(status.path("undone")).lines().forEach(one -> line(text, node, "undone", one));
-        appendCheck(text, node, status.path("selfCheck"));
+        new UndoneText(status.undone()).lines().forEach(one -> line(text, node, "undone", one));
+        appendCheck(text, node, status.selfCheck());
     }
 
     /// Only if the node has found damage: most never do.
-    private static void appendCheck(StringBuilder text, String node, JsonNode check) {
-        long repaired = check.path("repaired").asLong();
-        int left = check.path("differences").size();
+    private static void appendCheck(StringBuilder text, String node, SelfCheck.State check) {
+        long repaired = check.repaired();
+        int left = check.differences().size();
         if (repaired == 0 && left == 0) {
             return;
         }
         String result = repaired == 0 ? "" : " has repaired " + repaired + (repaired == 1 ? " file" : " files");
         append(text, "", node + result + (left == 0 ? "." : (repaired == 0 ? " has " : "; ") + left + " still wrong:"));
-        List<String> differences = new ArrayList<>();
-        check.path("differences").forEach(one -> differences.add(one.asString()));
-        appendLines(text, node, "wrong", differences, left);
+        appendLines(text, node, "wrong", check.differences(), left);
     }
 
-    private static void problems(StringBuilder text, String node, String what, JsonNode problems) {
-        List<String> lines = new ArrayList<>();
-        for (JsonNode problem : problems) {
-            lines.add(problem.path("path").asString() + ": "
-                    + problem.path("reason").asString());
-        }
+    private static void problems(StringBuilder text, String node, String what, List<PathProblem> problems) {
+        List<String> lines = problems.stream()
+                .map(problem -> problem.path() + ": " + problem.reason())
+                .toList();
         appendLines(text, node, what, lines, lines.size());
     }
 

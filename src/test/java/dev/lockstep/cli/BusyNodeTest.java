@@ -103,6 +103,7 @@ final class BusyNodeTest {
                 "sync",
                 "watch",
                 "access",
+                "dashboard",
                 "invite"
             })
     void commandFailsWithTheReasonOfTheNode(String command) {
@@ -114,6 +115,10 @@ final class BusyNodeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "status",
+                "status --wide --check",
+                "doctor --check",
+                "dashboard",
                 "members",
                 "conflicts",
                 "ls",
@@ -134,6 +139,12 @@ final class BusyNodeTest {
         errorsLeft.set(0);
         more = Stream.of(
                         "nodes",
+                        "transfers",
+                        "offeredPlaces",
+                        "loosePlaces",
+                        "unplaceable",
+                        "parts",
+                        "lines",
                         "members",
                         "conflicts",
                         "entries",

@@ -2,18 +2,18 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.ClusterView;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 final class StatusTextTest {
     private static final String LONG_NAME = "web-server-of-the-south-side-0";
 
-    private static JsonNode cluster(String nodes) {
-        return JsonMapper.shared().readTree("""
+    private static ClusterView cluster(String nodes) {
+        return ApiClient.read("""
                 {"verdict": {
                    "title": "%1$s1 has not answered for 22 minutes.",
                    "when": "No other node may fail until vault is back.",
@@ -22,7 +22,7 @@ final class StatusTextTest {
                               "command": "ssh 10.0.0.1 systemctl restart lockstep"}],
                    "warning": null, "also": ["3 files were changed in two places at once."]},
                  "nodes": [%2$s]}
-                """.formatted(LONG_NAME, nodes));
+                """.formatted(LONG_NAME, nodes), ClusterView.class);
     }
 
     private static String node(int number, String placed, String why, String note) {
@@ -46,7 +46,7 @@ final class StatusTextTest {
 
     @Test
     void wideTableHasTheColumnsOfTheFirstRelease() {
-        JsonNode cluster = cluster("""
+        ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");
 
@@ -83,9 +83,9 @@ final class StatusTextTest {
     }
 
     private static String checked(String selfCheck) {
-        JsonNode status = JsonMapper.shared().readTree("""
+        NodeStatus status = ApiClient.read("""
                 {"watch": "ok", "deletionsHalted": null, "pending": 0, "ownersUnset": ""%s}
-                """.formatted(selfCheck));
+                """.formatted(selfCheck), NodeStatus.class);
         String text = StatusText.of(cluster(node(1, "7", "at work", "2 changes left")), Map.of("web1", status));
         return text.substring(text.indexOf("left)\n") + 6);
     }
