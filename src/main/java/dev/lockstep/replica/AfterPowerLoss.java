@@ -264,8 +264,8 @@ final class AfterPowerLoss {
                 || whole.equals(item.content())) {
             return found;
         }
-        try {
-            if (contents.has(whole.digest())) {
+        try (OpenContent own = contents.openVerified(whole)) {
+            if (own != null) {
                 return found;
             }
             peers.fetch(whole, Optional.empty()).get(FETCH_SECONDS_MAX, TimeUnit.SECONDS);
@@ -352,10 +352,11 @@ final class AfterPowerLoss {
         boolean isSameTime = stamp.sizeBytes() <= whole.sizeBytes() && stamp.mtimeNanos() == agreed.mtimeNanos();
         try (FileHandle file = root.openRead(path);
                 OpenContent open = contents.openUnverified(whole.digest())) {
-            // Compare bytes if possible: two files can have the same modification time.
+            // Compare bytes if possible: two files can have the same modification time. A damaged copy counts as none.
+            // It may be this very file, if the loss has left it the stamp of its record.
             return open == null
                     ? isSameTime
-                    : open.isTornIn(file) && open.digest().equals(whole.digest());
+                    : open.isTornIn(file) && (isSameTime || open.digest().equals(whole.digest()));
         } catch (IOException unreadable) {
             return false;
         }

@@ -1023,4 +1023,13 @@ final class FoundBySimulationTest {
         happens(3630.640, new Happening.Syncs(3));
         assertHolds(new Setting(600517, 3, 1000000, true, 9, 200000000, true, true, false, true, false));
     }
+
+    /// The file has zeros, but the size and times of its record: the index offers it as the copy to compare it with.
+    @Test
+    void tornFileWithTheStampOfItsRecordIsNoEdit() {
+        acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
+        acts(1508.858, 3, new UserStep.Write(1, 1, 4500), 19);
+        happens(3942.009, new Happening.DiskFails(3));
+        assertHolds(new Setting(1133, 3, 1, true, 21, 200000000, true, true, false, true, false));
+    }
 }
