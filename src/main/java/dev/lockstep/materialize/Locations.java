@@ -6,35 +6,18 @@ import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Location;
 import dev.lockstep.folder.Stamp;
-import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
-import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.reconcile.Disk;
-import dev.lockstep.reconcile.Item;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the path of a [Spot].
 public record Locations(Disk disk, FolderRoot folder) {
-    private static final int DEPTH_MAX = 4096;
-
     /// @return null if a directory above is missing
     public @Nullable Location of(Spot spot) {
-        List<Name> names = new ArrayList<>();
-        names.add(spot.name());
-        Inode directory = spot.directory();
-        while (!directory.equals(Inode.ROOT)) {
-            Item item = disk.item(directory);
-            if (item == null || names.size() > DEPTH_MAX) {
-                return null;
-            }
-            names.add(item.spot().name());
-            directory = item.spot().directory();
-        }
-        return new Location(folder, new RelativePath(names.reversed()), true);
+        RelativePath path = path(spot);
+        return path == null ? null : new Location(folder, path, true);
     }
 
     /// Why nothing can be changed at a spot now; null if it can.
@@ -51,8 +34,7 @@ public record Locations(Disk disk, FolderRoot folder) {
 
     /// @return null if a directory above is missing
     public @Nullable RelativePath path(Spot spot) {
-        Location location = of(spot);
-        return location == null ? null : location.path();
+        return disk.path(spot);
     }
 
     interface Action {

@@ -2,6 +2,7 @@ package dev.lockstep.reconcile;
 
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.model.RelativePath;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,10 @@ public interface Disk {
     Item at(Spot spot);
 
     Collection<Item> children(Inode directory);
+
+    /// @return null if a directory above is missing
+    @Nullable
+    RelativePath path(Spot spot);
 
     /// Whether every directory was scanned after its last event. If not, a file that seems to be missing may be
     /// elsewhere, and directories may seem to contain each other: only content, attributes and new names are

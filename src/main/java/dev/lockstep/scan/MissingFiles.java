@@ -1,8 +1,10 @@
 package dev.lockstep.scan;
 
+import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.watch.Hint;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -14,6 +16,7 @@ final class MissingFiles {
     /// Waits no longer for events: in some folders files go missing all the time.
     private static final long AWAITING_NANOS_MAX = 100_000_000;
 
+    private final FolderRoot root;
     private final Hints hints;
     private final Observation observation;
     private final DeletionGuard guard;
@@ -24,6 +27,10 @@ final class MissingFiles {
 
     /// Recorded files that a scan of the folder found missing without an event.
     private final Set<Inode> missed = new HashSet<>();
+    /// While [#wasUnwatched], the missing files that had an event or were judged before. All others count, whichever
+    /// comparison has found them missing: it may have come before the scan.
+    private final Set<Inode> explained = new HashSet<>();
+
     private boolean isFolderScanned;
     /// Whether events are outstanding.
     private boolean isAwaiting;
@@ -38,6 +45,7 @@ final class MissingFiles {
     /// @param drain runs a task in the loop once `hints` has the events of all changes before the call
     /// @param take  handles these hints
     MissingFiles(
+            FolderRoot root,
             Hints hints,
             Observation observation,
             DeletionGuard guard,
@@ -45,6 +53,7 @@ final class MissingFiles {
             LongSupplier clock,
             Consumer<Runnable> drain,
             Consumer<Hint> take) {
+        this.root = root;
         this.hints = hints;
         this.observation = observation;
         this.guard = guard;
@@ -55,6 +64,9 @@ final class MissingFiles {
     }
 
     void unwatched() {
+        if (!wasUnwatched) {
+            explained.addAll(observation.missing());
+        }
         wasUnwatched = true;
     }
 
@@ -82,8 +94,10 @@ final class MissingFiles {
 
     /// An event explains why a file is missing.
     void deleted(RelativePath path) {
-        if (!missed.isEmpty()) {
-            missed.remove(observation.recordedAt(path));
+        Inode file = wasUnwatched || !missed.isEmpty() ? observation.recordedAt(path) : null;
+        missed.remove(file);
+        if (wasUnwatched && file != null) {
+            explained.add(file);
         }
     }
 
@@ -119,12 +133,28 @@ final class MissingFiles {
             // The files were deleted while the folder was watched, but the events were lost.
             missed.clear();
         }
-        missed.removeIf(inode -> !observation.isMissing(inode));
+        for (Inode file : wasUnwatched ? observation.missing() : Set.<Inode>of()) {
+            if (explained.add(file)) {
+                missed.addAll(observation.withoutSuccessor(file, this::exists));
+            }
+        }
+        missed.removeIf(inode -> !observation.isLost(inode));
         guard.scanned(observation.countWithAllBelow(missed));
         if (guard.missing() == 0) {
             missed.clear();
         }
         isFolderScanned &= walk.isUnderWay();
         wasUnwatched &= walk.isUnderWay();
+        if (!wasUnwatched) {
+            explained.clear();
+        }
+    }
+
+    private boolean exists(RelativePath path) {
+        try {
+            return root.stat(path) != null;
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.watch.Hint;
@@ -14,12 +16,17 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A missing file is deleted on other nodes only if it is certain that somebody deleted it here.
 class DeletionProofTest {
@@ -120,6 +127,88 @@ class DeletionProofTest {
         solo.launch();
         awaitHalt(RESUME);
         assertThat(entries()).isEqualTo(201);
+    }
+
+    /// A request of the API compares its path, also before the scan has listed the folder.
+    @Test
+    void startHaltsThoughAnotherComparisonFindsTheDirectoryMissingFirst() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        Entry file = solo.entry("d/f0");
+        Change delete = new Change.Delete(file.id(), file.revision(), solo.place("d/f0"));
+        solo.launch();
+        solo.ended(solo.replica().propose(List.of(RelativePath.of("d/f0")), delete, Optional.empty(), ""));
+        scan();
+        assertThat(entries()).isEqualTo(200);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
+    }
+
+    /// As after a restore that has made the directories and few of the files.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void startHaltsThoughOtherDirectoriesHaveTheNames(boolean isOnPurpose) throws Exception {
+        solo.start();
+        solo.peerMakesDirectory("d");
+        solo.peerMakesDirectory("d/in");
+        for (int i = 0; i < 200; i++) {
+            solo.peerCreates("d/in/f" + i, "content 0");
+        }
+        solo.awaitSettled();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        makeFiles("d/in", 10);
+        solo.launch();
+        solo.pass(Duration.ofSeconds(5));
+        scan();
+        assertThat(entries()).isEqualTo(202);
+        assertThat(solo.status().deletionsHalted()).startsWith("190 of 202 entries are missing");
+        if (isOnPurpose) {
+            solo.replica().repairs().resumeDeletions();
+        } else {
+            solo.replica().repairs().restoreMissing();
+        }
+        awaitEntries(isOnPurpose ? 12 : 202);
+        assertThat(solo.files()).hasSize(isOnPurpose ? 10 : 200);
+    }
+
+    @Test
+    void copiesInPlaceOfTheFilesAreNoReasonToHalt() throws Exception {
+        makeFiles("d/in", 200);
+        solo.start();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        makeFiles("d/in", 199);
+        solo.launch();
+        awaitCatalog(201);
+    }
+
+    @Test
+    void deletionsWithEventsDuringTheFirstScanAreNoReasonToHalt() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        solo.launch();
+        removeFiles("d", 150);
+        tellOfDeleted("d", 150);
+        awaitCatalog(51);
+    }
+
+    /// A node without watches scans every ten seconds.
+    @Test
+    void confirmedDeletionsAreNotHaltedAgainBeforeTheyAreCommitted() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        CompletableFuture<Void> mayCommit = solo.holdProposals();
+        solo.replica().repairs().resumeDeletions();
+        solo.turn();
+        solo.replica().hint(new Hint.Unwatched());
+        assertThat(solo.status().deletionsHalted()).isNull();
+        mayCommit.complete(null);
+        awaitCatalog(51);
     }
 
     @Test
