@@ -151,6 +151,8 @@ final class LargeChangesTest {
     void directoryTakesTheNameOfOneWithManyInIt() throws Exception {
         make("build", 150);
         make("build.new", 3);
+        // Otherwise more than half of the entries are missing, and their deletion is halted.
+        make("source", 150);
         solo.start();
         solo.stop();
         for (int i = 0; i < 150; i++) {
@@ -159,7 +161,7 @@ final class LargeChangesTest {
         Files.delete(solo.folder.resolve("build"));
         Files.move(solo.folder.resolve("build.new"), solo.folder.resolve("build"));
         solo.start();
-        assertCatalogIsFolder(4);
+        assertCatalogIsFolder(4 + 151);
         assertThat(solo.conflictCopies()).isEmpty();
     }
 

@@ -1032,4 +1032,23 @@ final class FoundBySimulationTest {
         happens(3942.009, new Happening.DiskFails(3));
         assertHolds(new Setting(1133, 3, 1, true, 21, 200000000, true, true, false, true, false));
     }
+
+    @Test
+    void tornFileWhoseRevisionHasAnotherPathIsNoEdit() {
+        acts(700.000, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(933.628, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 2);
+        acts(938.757, 3, new UserStep.Close(2), 0);
+        acts(963.555, 1, new UserStep.Open(3, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(1102.956, 2, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 4);
+        acts(1131.254, 2, new UserStep.MakeDirectories(at("a/a")), 0);
+        acts(1131.512, 2, new UserStep.Rename(at("t"), at("a/a/a"), RenameMode.REPLACE), 29);
+        acts(1658.593, 1, new UserStep.Write(3, 4, 1), 0);
+        acts(1727.542, 1, new UserStep.Close(1), 0);
+        happens(4140.368, new Happening.PowerLost(2, 60));
+        happens(4190.368, new Happening.Started(2));
+        happens(4218.826, new Happening.CutOff(2));
+        acts(4641.729, 3, new UserStep.RemoveTree(at("a")), 5);
+        acts(4641.729, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        assertHolds(new Setting(100173, 3, 1, false, 4, 2000000, true, true, false, true));
+    }
 }
