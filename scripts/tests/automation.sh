@@ -37,9 +37,10 @@ lacks() { ! grep -qF -- "$1" "$work/answer"; }
 # Starts server $1 as a provider delivers it: with sshd and the names of the others. cloud-init runs if it has the user data $2.
 deliver() {
   local files=$work/server$1/upper other
-  mkdir -p "$files"/{root/.ssh,etc/cloud/cloud.cfg.d,var/lib/cloud/seed/nocloud}
+  mkdir -p "$files"/{root/.ssh,etc/default,etc/cloud/cloud.cfg.d,var/lib/cloud/seed/nocloud}
   cp "$work/key.pub" "$files/root/.ssh/authorized_keys"
   : >"$files/etc/resolv.conf"
+  echo "LOCKSTEP_JAVA_OPTS=${LOCKSTEP_JAVA_OPTS:-}" >"$files/etc/default/lockstep"
   for other in 1 2 3 4 5; do
     echo "10.0.0.$other server$other"
   done | sed "s/^10.0.0.$1 /127.0.1.1 /; 1i 127.0.0.1 localhost" >"$files/etc/hosts"
@@ -118,6 +119,7 @@ for i in 1 2 3 4; do
   done' &
   writers+=($!)
 done
+begun=$(service 3 ActiveEnterTimestampMonotonic)
 check "the run succeeds" play "${next[@]}"
 for i in 1 2 3 4; do
   check "server$i is upgraded" is_upgraded "$i"
@@ -125,14 +127,15 @@ for i in 1 2 3 4; do
   wait "${writers[i - 1]}"
   on "$i" lockstep sync --all
 done
-# All servers have the monotonic clock of this machine.
-back=$(service 1 ActiveEnterTimestampMonotonic)
 check "the node of server1 was started again" test "$(service 1 InvocationID)" != "$run"
-for i in 2 3 4; do
-  gap=$(($(service "$i" ActiveExitTimestampMonotonic) - back))
-  check "server$i stopped after the one before was back: $((gap / 1000)) ms" test "$gap" -gt 0
-  back=$(service "$i" ActiveEnterTimestampMonotonic)
-done
+# Ansible chooses the order. All servers have the monotonic clock of this machine.
+back=$begun
+while read -r stopped running i; do
+  check "server$i stopped after the one before was back: $(((stopped - back) / 1000)) ms" test "$stopped" -gt "$back"
+  back=$running
+done < <(for i in 1 2 3 4; do
+  echo "$(service "$i" ActiveExitTimestampMonotonic) $(service "$i" ActiveEnterTimestampMonotonic) $i"
+done | sort -n)
 for i in 1 2 3 4; do
   for other in 1 2 3 4; do
     diff -r "$work/server$i/upper/root/written" "$work/server$other/upper/srv/shared/server$i" || check "server$other has the files of server$i" false

@@ -2,6 +2,7 @@ package dev.lockstep.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.it.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -10,19 +11,20 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// From a checkout that was never built to packages that servers install.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class) // each uses what the one before has built
 final class PackageIT {
-    @TempDir
-    private static Path checkout;
+    /// It outlasts the class, for a test that is repeated alone.
+    private static final String CHECKOUT =
+            Scripts.ROOT.resolve("target/packaged").toString();
 
     @Test
     @Order(1)
     void firstStartRunsTheDemoAlthoughTheTrainingFails() throws Exception {
-        Scripts.run("first_start.sh", checkout.toString());
+        Shell.in(Scripts.ROOT, "rm -rf target/packaged");
+        Scripts.run("first_start.sh", CHECKOUT);
     }
 
     @Test
@@ -31,7 +33,7 @@ final class PackageIT {
         Scripts.assumeRoot();
         Scripts.assumeInstalled("rpmbuild", "openssl", "curl");
         assumeTrue(Files.exists(Scripts.ROOT.resolve("target/debian/.complete")), ".ci/install makes the Debian");
-        Scripts.run("package.sh", checkout.toString());
+        Scripts.run("package.sh", CHECKOUT);
     }
 
     @Test
@@ -41,7 +43,7 @@ final class PackageIT {
         Scripts.assumeInstalled("ansible-playbook", "ansible-lint", "ssh");
         assumeTrue(
                 Files.exists(Scripts.ROOT.resolve("target/debian-managed/.complete")), ".ci/install makes the Debian");
-        Scripts.run("automation.sh", checkout.toString());
+        Scripts.run("automation.sh", CHECKOUT);
     }
 
     @Test
@@ -50,6 +52,6 @@ final class PackageIT {
         Scripts.assumeRoot();
         assumeTrue(Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install unpacks Docker");
         assumeTrue(Files.exists(Path.of("/sys/fs/cgroup/devices")), "the machines of this test need cgroup v1");
-        Scripts.run("docker.sh", checkout.toString());
+        Scripts.run("docker.sh", CHECKOUT);
     }
 }

@@ -17,6 +17,7 @@ final class Scripts {
     static final int MINUTES_MAX = 30;
 
     private static final int PORTS = 10;
+    private static final int LINES_BEFORE = 15;
 
     private Scripts() {}
 
@@ -44,6 +45,17 @@ final class Scripts {
         // Not in the checkout, where commands would find the folders of a demo.
         Shell.Ended ended = Shell.run(ROOT.resolve("target"), command, Duration.ofMinutes(MINUTES_MAX - 1));
         System.out.println(ended.output());
-        assertThat(ended.code()).as(ended.output()).isZero();
+        assertThat(ended.code()).as(() -> failure(ended.output())).isZero();
+    }
+
+    /// The failed check first, because summaries show one line, and then the end of the output.
+    private static String failure(String output) {
+        List<String> lines = output.lines().toList();
+        String check = lines.stream()
+                .filter(line -> line.contains("FAIL "))
+                .findFirst()
+                .orElse("the script has failed");
+        int end = lines.contains(check) ? lines.indexOf(check) : lines.size();
+        return check + "\n" + String.join("\n", lines.subList(Math.max(0, end - LINES_BEFORE), lines.size()));
     }
 }
