@@ -28,7 +28,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
-    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- As in src/main/launch/node.options. -->
+    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1</jvm.flags>
     <!-- Tests end before the second compiler pays: they need half the processor time without it. -->
     <jit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jit.flags>
     <!-- For the programs that integration tests start. They end before it would pay to compile what the training has found hot,

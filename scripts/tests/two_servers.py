@@ -243,7 +243,8 @@ class Site:
 
 
 def main():
-    os.environ["LOCKSTEP_JAVA_OPTS"] = "-Dlockstep.snapshotTriggerEntries=50 -Dlockstep.segmentBytesMax=65536"
+    small_log = "-Dlockstep.snapshotTriggerEntries=50 -Dlockstep.segmentBytesMax=65536"
+    os.environ["LOCKSTEP_JAVA_OPTS"] = f"{os.environ.get('LOCKSTEP_JAVA_OPTS', '')} {small_log}"
     home = tempfile.mkdtemp(prefix="lockstep-two-servers.")
     print(f"kept if anything fails: {home}", flush=True)
     with contextlib.closing(Site(home)) as site:

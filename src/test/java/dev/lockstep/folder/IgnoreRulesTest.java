@@ -1,13 +1,14 @@
 package dev.lockstep.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -221,14 +222,15 @@ class IgnoreRulesTest {
         assertThat(many.isAny()).isTrue();
     }
 
-    /// Names made to be hard to match cost bounded time.
+    /// Names made to be hard to match cost bounded processor time.
     @Test
     void hardestRuleAndNameTakeShortTime() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("a*a*a*b\n*a*a*b\n".repeat(10)));
         assertThat(rules.problems()).isEmpty();
         RelativePath hard = RelativePath.of("a".repeat(255));
-        assertTimeoutPreemptively(
-                Duration.ofSeconds(10),
-                () -> assertThat(rules.isIgnored(hard, false)).isFalse());
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadCpuTime();
+        assertThat(rules.isIgnored(hard, false)).isFalse();
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - before)).isLessThan(Duration.ofSeconds(10));
     }
 }

@@ -139,7 +139,7 @@ class DeletionProofTest {
         Entry file = solo.entry("d/f0");
         Change delete = new Change.Delete(file.id(), file.revision(), solo.place("d/f0"));
         solo.launch();
-        solo.ended(solo.replica().propose(List.of(RelativePath.of("d/f0")), delete, Optional.empty(), ""));
+        var _ = solo.ended(solo.replica().propose(List.of(RelativePath.of("d/f0")), delete, Optional.empty(), ""));
         scan();
         assertThat(entries()).isEqualTo(200);
         assertThat(solo.status().deletionsHalted()).contains(RESUME);
