@@ -62,7 +62,8 @@ final class PathResources {
                 ? node.read(Catalog.View::appliedIndex)
                 : MomentParameter.logIndex(node.requests().changes(), "until", given)
                         .orElse(0);
-        Optional<Writing> result = edits(call).deleteDirectory(directory, until, DELETES_FOR);
+        Optional<Writing> result =
+                edits(call).deleteDirectory(directory, ETags.condition(call.request()), until, DELETES_FOR);
         if (result.isPresent()) {
             WriteResources.tell(result.get(), call);
             return;

@@ -48,10 +48,17 @@ final class ApiClient {
     static final class Answer {
         private final int statusCode;
         private final String body;
+        private final String revision;
 
-        private Answer(int statusCode, String body) {
+        private Answer(int statusCode, String body, String revision) {
             this.statusCode = statusCode;
             this.body = body;
+            this.revision = revision;
+        }
+
+        /// Of the file in the body; empty for other answers.
+        String revision() {
+            return revision;
         }
 
         int statusCode() {
@@ -121,7 +128,7 @@ final class ApiClient {
         }
     }
 
-    private record OpenAnswer(int statusCode, InputStream body) {}
+    private record OpenAnswer(int statusCode, HttpCall body) {}
 
     private ApiClient(Address address, SocketAddress node) {
         this.address = address;
@@ -352,6 +359,11 @@ final class ApiClient {
         return whole(send("PUT", path, fields, content, ANSWER_TIMEOUT));
     }
 
+    /// @param fields header fields, each with its line end
+    Answer delete(String path, String fields) throws IOException {
+        return whole(send("DELETE", path, fields, "", OPEN_TIMEOUT));
+    }
+
     /// Sends a POST request whose response is read while it arrives.
     InputStream openPost(String path, Record order) throws IOException {
         return content(send("POST", path, JSON, RecordJson.write(order), OPEN_TIMEOUT));
@@ -397,8 +409,9 @@ final class ApiClient {
     }
 
     private static Answer whole(OpenAnswer opened) throws IOException {
-        try (InputStream body = opened.body()) {
-            return new Answer(opened.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        try (HttpCall body = opened.body()) {
+            return new Answer(
+                    opened.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8), body.revision());
         }
     }
 

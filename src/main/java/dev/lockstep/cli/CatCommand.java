@@ -13,6 +13,9 @@ final class CatCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(paramLabel = "PATH[@REV]", description = "Path in the folder; without REV, the current revision.")
     private String path = "";
 
@@ -27,6 +30,7 @@ final class CatCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
+            path = volume.resolve(path, client);
             PathArgument asked = PathArgument.parse(path, client);
             if (at != null && asked.revision().isPresent()) {
                 System.err.println("lockstep: give a revision or --at, not both");

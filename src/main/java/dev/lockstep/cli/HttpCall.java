@@ -33,6 +33,8 @@ final class HttpCall extends InputStream {
     /// The content ends when the connection is closed.
     private boolean isOpenEnded;
 
+    private String revision = "";
+
     private HttpCall(SocketChannel channel, Selector selector, Duration timeout) {
         this.channel = channel;
         this.selector = selector;
@@ -83,6 +85,8 @@ final class HttpCall extends InputStream {
                     hasLength = true;
                 } else if (parts[0].equalsIgnoreCase("Transfer-Encoding")) {
                     isChunked = true;
+                } else if (parts[0].equalsIgnoreCase("ETag")) {
+                    revision = parts[1].strip().replace("\"", "");
                 }
             }
             isOpenEnded = !hasLength && !isChunked;
@@ -90,6 +94,11 @@ final class HttpCall extends InputStream {
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException foreign) {
             throw new IOException("the answer is not HTTP", foreign);
         }
+    }
+
+    /// The `ETag` of the response without its quotes; empty if it has none.
+    String revision() {
+        return revision;
     }
 
     @Override

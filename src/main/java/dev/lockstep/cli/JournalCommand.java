@@ -26,6 +26,9 @@ final class JournalCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -59,6 +62,7 @@ final class JournalCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
+            path = volume.resolve(path, client);
             client.requireKnown(node);
             String uri = "/v1/journal/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + PAGE
                     + (since == null ? "" : "&since=" + Moment.of(since, client))

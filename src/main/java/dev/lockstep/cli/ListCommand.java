@@ -21,6 +21,9 @@ final class ListCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -41,6 +44,7 @@ final class ListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
+            path = volume.resolve(path, client);
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
             String below = uri.isEmpty() ? "" : "/" + uri;
             String request = "/v1/list" + below + "?deleted=" + isDeleted + (isLocal ? "&consistency=local" : "")

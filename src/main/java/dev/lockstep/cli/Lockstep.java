@@ -35,6 +35,7 @@ public final class Lockstep {
             JoinCommand.class,
             PlaceCommand.class,
             FoldersCommand.class,
+            VolumesCommand.class,
             StatusCommand.class,
             SyncCommand.class,
             WaitCommand.class,

@@ -16,6 +16,9 @@ final class LogCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(paramLabel = "PATH", description = "Path in the folder.")
     private String path = "";
 
@@ -30,6 +33,7 @@ final class LogCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
+            path = volume.resolve(path, client);
             String query = isLocal ? "?consistency=local" : "";
             ApiClient.Answer response = client.get("/v1/history/" + PathArgument.uri(path, client) + query);
             if (response.statusCode() != 200) {

@@ -20,6 +20,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(
             paramLabel = "PATH[@REV]",
             arity = "1..*",
@@ -45,7 +48,7 @@ final class RestoreCommand implements Callable<Integer> {
         return api.run(client -> {
             int status = ExitCode.OK;
             for (String path : paths) {
-                status = Math.max(status, restore(client, path));
+                status = Math.max(status, restore(client, volume.resolve(path, client)));
             }
             return status;
         });

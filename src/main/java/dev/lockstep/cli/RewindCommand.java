@@ -20,6 +20,9 @@ final class RewindCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -62,6 +65,7 @@ final class RewindCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         return api.run(client -> {
+            path = volume.resolve(path, client);
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
             RewindOrder order =
                     new RewindOrder(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);

@@ -66,7 +66,7 @@ record RewindOrder(ApiClient client, String path, String to, String node, boolea
     }
 
     /// The last line that arrived.
-    private static String last(InputStream answer) {
+    static String last(InputStream answer) {
         AtomicReference<String> last = new AtomicReference<>("{}");
         try (ProgressLine _ = new ProgressLine(() -> progress(Objects.requireNonNull(last.get())));
                 BufferedReader lines = new BufferedReader(new InputStreamReader(answer, StandardCharsets.UTF_8))) {
@@ -84,7 +84,7 @@ record RewindOrder(ApiClient client, String path, String to, String node, boolea
         return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes are made";
     }
 
-    private static void showLeft(Responses.Rewound result) {
+    static void showLeft(Responses.Rewound result) {
         int count = result.of() - result.done();
         if (count > 0) {
             System.out.println(count + (count == 1 ? " stays" : " stay") + " as now:");

@@ -63,10 +63,12 @@ public final class PathEdits {
 
     /// Deletes a directory with everything in it, the lowest entries first.
     ///
+    /// @param expected whether the directory may be deleted in its current revision; asked before each proposal
     /// @param until a log index. Files that were changed later are not deleted
     /// @param longest after this time the rest stays until the next call
     /// @return empty if entries are left
-    public Optional<Writing> deleteDirectory(RelativePath directory, long until, Duration longest)
+    public Optional<Writing> deleteDirectory(
+            RelativePath directory, Predicate<Optional<Revision>> expected, long until, Duration longest)
             throws IOException, InterruptedException {
         long started = System.nanoTime();
         Optional<Entry> found = edits.read(view -> view.find(directory));
@@ -82,7 +84,7 @@ public final class PathEdits {
                                 ? new Writing.Done(directory, Optional.empty(), false)
                                 : new Writing.Missing("nothing is at " + directory));
             }
-            Writing result = delete(lowest, until);
+            Writing result = delete(lowest, new Fence(directory, expected, until));
             if (!(result instanceof Writing.Done)) {
                 return Optional.of(result);
             }
@@ -115,11 +117,11 @@ public final class PathEdits {
     }
 
     /// @return the first result that is not done
-    private Writing delete(List<RelativePath> paths, long until) throws IOException, InterruptedException {
+    private Writing delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
         List<Callable<Writing>> parts = new ArrayList<>();
         for (int start = 0; start < paths.size(); start += Change.Conditional.CHANGES_MAX) {
             int end = Math.min(paths.size(), start + Change.Conditional.CHANGES_MAX);
-            Removal part = new Removal(paths.subList(start, end), until);
+            Removal part = new Removal(paths.subList(start, end), fence);
             parts.add(() -> edits.make(part, DECISION));
         }
         Writing result = new Writing.Done(paths.getFirst(), Optional.empty(), false);
@@ -256,18 +258,25 @@ public final class PathEdits {
     }
 
     /// Deletes files and empty directories. Directories that have entries stay.
+    /// The bounds of a deletion, as the parameters of [#deleteDirectory].
+    private record Fence(RelativePath directory, Predicate<Optional<Revision>> expected, long until) {}
+
     private final class Removal extends PathEdit {
         private final List<RelativePath> paths;
-        private final long until;
+        private final Fence fence;
 
-        private Removal(List<RelativePath> paths, long until) {
+        private Removal(List<RelativePath> paths, Fence fence) {
             super(paths.getFirst());
             this.paths = paths;
-            this.until = until;
+            this.fence = fence;
         }
 
         @Override
         public Edits.Intent plan(Catalog.View view) {
+            Optional<Revision> current = view.find(fence.directory()).map(Entry::revision);
+            if (current.isPresent() && !fence.expected().test(current)) {
+                return new Edits.Intent.Settled(new Writing.Stale(fence.directory(), current));
+            }
             List<RelativePath> affected = new ArrayList<>();
             List<Change.Expected> expected = new ArrayList<>();
             List<Change> changes = new ArrayList<>();
@@ -276,7 +285,7 @@ public final class PathEdits {
                 if (entry == null || !view.children(entry.id(), 1).isEmpty()) {
                     continue;
                 }
-                if (!entry.content().isDirectory() && entry.changed().logIndex() > until) {
+                if (!entry.content().isDirectory() && entry.changed().logIndex() > fence.until()) {
                     return Edits.refused(each + " was changed meanwhile, and stays");
                 }
                 Place place = Edits.place(view, each);

@@ -99,7 +99,10 @@ class ArchitectureTest {
             Map.entry(
                     "overview", Set.of("model", "wire", "folder", "catalog", "consensus", "cluster", "verify", "node")),
             Map.entry("api", Set.of("model", "state", "node", "catalog", "cluster", "history", "verify", "overview")),
-            Map.entry("cli", Set.of("model", "api", "node", "state", "cluster", "history", "verify", "overview")));
+            Map.entry("volumes", Set.of()),
+            Map.entry(
+                    "cli",
+                    Set.of("model", "api", "node", "state", "cluster", "history", "verify", "overview", "volumes")));
 
     @Test
     void roomsImportOnlyWhatTheirArrowsAllow() {
