@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.api.Responses;
+import dev.lockstep.volumes.VolumeRefused;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -171,6 +172,13 @@ final class ApiOptions {
             return ExitCode.UNREACHABLE;
         } catch (ApiClient.Refused refused) {
             return refused(refused);
+        } catch (VolumeRefused refused) {
+            System.err.println("lockstep: " + refused.getMessage());
+            return switch (refused.reason()) {
+                case UNKNOWN -> ExitCode.NOT_FOUND;
+                case IN_USE, TAKEN -> ExitCode.CONFLICT;
+                case NOT_READY -> ExitCode.NOT_IN_TIME;
+            };
         } catch (MeantPath.Outside | IllegalArgumentException wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.WRONG_USAGE;

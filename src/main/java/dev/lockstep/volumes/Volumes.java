@@ -150,6 +150,7 @@ public final class Volumes {
             };
         });
         node.makeDirectory(name.path());
+        var _ = gather(name, GATHER_MAX);
     }
 
     /// Waits until this folder has the files that any answering machine has saved in the volume.

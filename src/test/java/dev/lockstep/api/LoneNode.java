@@ -3,6 +3,7 @@ package dev.lockstep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cluster.Peers;
+import dev.lockstep.history.PathEdits;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.FatalErrors;
@@ -23,14 +24,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A cluster of one node in the test's process, with its API.
-final class LoneNode implements AutoCloseable {
+public final class LoneNode implements AutoCloseable {
     private final Path folder;
     private final FatalErrors fatal = new FatalErrors();
     private final Node node;
     private final ApiServer server;
     private final HttpClient client = HttpClient.newHttpClient();
 
-    LoneNode(Path home) throws Exception {
+    public LoneNode(Path home) throws Exception {
         NodeConfig config = new NodeConfig(
                 new NodeId("node1"),
                 home.resolve("node1"),
@@ -43,7 +44,15 @@ final class LoneNode implements AutoCloseable {
         Awaitility.await("ready").atMost(Duration.ofMinutes(1)).until(node::isReady);
     }
 
-    Path folder() {
+    public Address address() {
+        return server.address();
+    }
+
+    PathEdits paths() {
+        return node.requests().edits().paths();
+    }
+
+    public Path folder() {
         return folder;
     }
 
@@ -83,7 +92,7 @@ final class LoneNode implements AutoCloseable {
     }
 
     /// Writes files whose bytes are their paths.
-    void write(String... paths) throws IOException, InterruptedException {
+    public void write(String... paths) throws IOException, InterruptedException {
         for (String path : paths) {
             Files.createDirectories(folder.resolve(path).getParent());
             Files.writeString(folder.resolve(path), path);
@@ -99,7 +108,7 @@ final class LoneNode implements AutoCloseable {
     }
 
     /// @return the log index up to which everything in the folder is agreed
-    long sync() throws IOException, InterruptedException {
+    public long sync() throws IOException, InterruptedException {
         return JsonMapper.shared()
                 .readTree(post("/v1/sync", "{}").body())
                 .path("index")

@@ -2,10 +2,15 @@ package dev.lockstep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.history.Writing;
+import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +53,18 @@ final class PathResourcesIT {
         assertThat(status("POST", "/v1/move/nothing", "{\"to\": \"x\"}")).isEqualTo(404);
         assertThat(status("POST", "/v1/move/b", "{\"to\": \"../x\"}")).isEqualTo(400);
         assertThat(node.folder().resolve("b")).hasContent("b");
+    }
+
+    @Test
+    void deletionEndsWhenTheDirectoryIsNoLongerTheExpectedOne() throws Exception {
+        node.write("d/e/file");
+        AtomicInteger asked = new AtomicInteger();
+        Optional<Writing> result = node.paths()
+                .deleteDirectory(
+                        RelativePath.of("d"), _ -> asked.getAndIncrement() == 0, node.sync(), Duration.ofMinutes(1));
+        assertThat(result).containsInstanceOf(Writing.Stale.class);
+        node.sync();
+        assertThat(node.folder().resolve("d/e")).isEmptyDirectory();
     }
 
     @Test
