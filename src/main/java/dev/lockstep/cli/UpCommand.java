@@ -42,6 +42,9 @@ final class UpCommand implements Callable<Integer> {
             description = "Give up if this machine is no member after so many seconds, or a time such as 5m.")
     private int timeoutSeconds;
 
+    @Option(names = "--join-only", description = "Never found a cluster: wait until a listed machine is a member.")
+    private boolean isJoinOnly;
+
     @Mixin
     private NodeOptions options = new NodeOptions();
 
@@ -93,7 +96,7 @@ final class UpCommand implements Callable<Integer> {
     /// @return empty if this machine has become a founding member
     private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret)
             throws StartRefused, IOException, InterruptedException, TimeoutException {
-        try (Joining.Search search = joining.search(seeds, secret)) {
+        try (Joining.Search search = joining.search(seeds, secret, isJoinOnly)) {
             while (true) {
                 switch (search.bootstrap().attempt()) {
                     case Bootstrap.Progress.Founded() -> {

@@ -42,7 +42,17 @@ public final class Bootstrap {
 
     /// @param text      as it was given; founders must agree on it
     /// @param addresses finds the addresses anew
-    record Listed(String text, Supplier<List<Address>> addresses) {}
+    /// @param isJoinOnly whether this machine takes part in no founding
+    record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly) {
+        Listed(String text, Supplier<List<Address>> addresses) {
+            this(text, addresses, false);
+        }
+
+        /// Differs from the text of every founder if this machine only joins, so that they do not count on it.
+        String introduced() {
+            return isJoinOnly ? text + " --join-only" : text;
+        }
+    }
 
     /// The result of an attempt.
     public sealed interface Progress {
@@ -88,6 +98,10 @@ public final class Bootstrap {
                 all.stream().filter(one -> !one.told().getCluster().isEmpty()).toList();
         if (!members.isEmpty()) {
             return enter(members, recordsBefore);
+        }
+        if (listed.isJoinOnly()) {
+            silent.addFirst("waiting for a member among " + listed.text());
+            return new Progress.Waiting(String.join("; ", silent));
         }
         if (!silent.isEmpty()) {
             return new Progress.Waiting(
@@ -228,7 +242,7 @@ public final class Bootstrap {
                 .map(member -> introduction(self, member))
                 .orElseGet(() -> Wire.Introduction.newBuilder()
                         .setSelf(MemberCodec.encode(self))
-                        .setListed(listed.text())
+                        .setListed(listed.introduced())
                         .setWasMember(markedFor.isPresent())
                         .build());
     }
