@@ -5,6 +5,24 @@ volume=$(dirname -- "$folder")
 state=${LOCKSTEP_STATE:-$volume/.lockstep/$(basename -- "$folder")}
 kept=$volume/.lockstep/lockstep.toml
 
+# In a pod of the Helm chart, the container of `lockstep volumes kubernetes` writes the secret, the addresses of the other pods,
+# and on one machine of a new cluster the file "found". The addresses change, so `up` reads them again each minute.
+is_pod=
+if [[ ${0##*/} != lockstep && ${1:-} = pod ]]; then
+  is_pod=yes
+  handed=$volume/.lockstep/kubernetes
+  trap 'exit 143' TERM INT
+  [ -s "$handed/with" ] || echo "lockstep: waiting for the container \"volumes\" of this pod; its log says why" >&2
+  until [ -s "$handed/with" ]; do
+    sleep 1 &
+    wait "$!"
+  done
+  [[ ${LOCKSTEP_LISTEN:-} != [!\[]*:*:* ]] || LOCKSTEP_LISTEN="[${LOCKSTEP_LISTEN%:*}]:${LOCKSTEP_LISTEN##*:}"
+  set -- --owners numbers --secret-file "$handed/secret"
+  [ ! -e "$handed/found" ] || lockstep init --no-start "$@" || exit
+  set -- up "$@" --with "$(<"$handed/with")" --join-only --timeout 60
+fi
+
 # The settings are kept on the volume, unless the container has its own. A node that an older image has set up has none.
 own=${XDG_CONFIG_HOME:-${HOME:-}/.config}/lockstep
 [ "$EUID" -ne 0 ] || own=/etc/lockstep
@@ -43,6 +61,8 @@ if [[ -n $is_blank && $status =~ ^[17]$ ]]; then
     wait "$!"
   done
   exec "$0" "$@"
+elif [[ -n $is_pod && $status = 4 ]]; then
+  exec "$0" pod
 elif [ "$status" = 7 ]; then
   echo "lockstep: this container waits until it is stopped; once this is mended, start it again" >&2
   sleep infinity &

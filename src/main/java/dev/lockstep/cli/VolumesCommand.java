@@ -30,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
         subcommands = {
             VolumesCommand.Restore.class,
             VolumesCommand.Remove.class,
+            KubernetesVolumesCommand.class,
         })
 final class VolumesCommand implements Callable<Integer> {
     @Mixin

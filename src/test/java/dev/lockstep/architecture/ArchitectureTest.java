@@ -99,7 +99,7 @@ class ArchitectureTest {
             Map.entry(
                     "overview", Set.of("model", "wire", "folder", "catalog", "consensus", "cluster", "verify", "node")),
             Map.entry("api", Set.of("model", "state", "node", "catalog", "cluster", "history", "verify", "overview")),
-            Map.entry("volumes", Set.of()),
+            Map.entry("volumes", Set.of("wire")),
             Map.entry(
                     "cli",
                     Set.of("model", "api", "node", "state", "cluster", "history", "verify", "overview", "volumes")));
@@ -142,11 +142,22 @@ class ArchitectureTest {
     void onlyOneRoomKnowsRatis() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(ROOT + "consensus.ratis")
+                .resideOutsideOfPackages(ROOT + "consensus.ratis", ROOT + "volumes.kubernetes")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
                 .check(CLASSES);
+    }
+
+    @Test
+    void kubernetesUsesOnlyTheGrpcAndNettyOfRatis() {
+        assertThat(written()
+                        .filter(type -> type.getPackageName().equals(ROOT + "volumes.kubernetes"))
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(dependency -> dependency.getTargetClass().getName())
+                        .filter(name -> name.startsWith("org.apache.ratis.")))
+                .isNotEmpty()
+                .allMatch(name -> name.matches("org\\.apache\\.ratis\\.thirdparty\\.io\\.(grpc|netty)\\..*"));
     }
 
     /// A scheduled task that throws is never run again, and nobody is told. The exception repeats a message while

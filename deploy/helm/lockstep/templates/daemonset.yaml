@@ -1,0 +1,133 @@
+{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) }}
+{{- $kubelet := clean .Values.kubeletDirectory -}}
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: lockstep
+  namespace: {{ .Release.Namespace }}
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: lockstep
+  # One at a time, so that a majority remains.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: {maxUnavailable: 1}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: lockstep
+      annotations:
+        kubectl.kubernetes.io/default-container: node
+    spec:
+      serviceAccountName: lockstep
+      hostNetwork: true
+      dnsPolicy: Default
+      enableServiceLinks: false
+      # A node needs up to 80 s to make its last writes durable.
+      terminationGracePeriodSeconds: 90
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: node
+          image: {{ $image | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args: [pod]
+          env:
+            - name: LOCKSTEP_ID
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: HOST_IP
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            - name: LOCKSTEP_LISTEN
+              value: "$(HOST_IP):{{ .Values.ports.peers }}"
+            - name: LOCKSTEP_HTTP
+              value: "127.0.0.1:{{ .Values.ports.api }}"
+            {{- range $key, $value := .Values.settings }}
+            - name: LOCKSTEP_{{ $key | upper | replace "-" "_" }}
+              value: {{ $value | quote }}
+            {{- end }}
+          ports:
+            - name: peers
+              containerPort: {{ .Values.ports.peers }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, LEASE]
+          readinessProbe:
+            httpGet:
+              host: 127.0.0.1
+              port: {{ .Values.ports.api }}
+              path: /readyz
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{- toYaml .Values.resources.node | nindent 12 }}
+          volumeMounts:
+            - {name: directory, mountPath: /srv}
+        - name: volumes
+          image: {{ $image | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - volumes
+            - kubernetes
+            - --node=$(NODE)
+            - --kubelet={{ $kubelet }}
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          # Mounts reach the machine only from a privileged container.
+          securityContext:
+            privileged: true
+          # Ready once the kubelet knows the driver, and the node has its role and its files. Else the line says why.
+          readinessProbe:
+            exec:
+              command: [sh, -c, 'read -r line </tmp/lockstep-readiness; echo "$line"; [ "$line" = ready ]']
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{- toYaml .Values.resources.volumes | nindent 12 }}
+          volumeMounts:
+            - {name: directory, mountPath: /srv}
+            - {name: uses, mountPath: /run/lockstep-kubernetes}
+            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - name: registry
+              mountPath: {{ $kubelet }}/plugins_registry
+            - name: pods
+              mountPath: {{ $kubelet }}/pods
+              mountPropagation: Bidirectional
+      volumes:
+        - name: directory
+          hostPath:
+            path: {{ .Values.directory }}
+            type: DirectoryOrCreate
+        - name: uses
+          hostPath:
+            path: /run/lockstep-kubernetes
+            type: DirectoryOrCreate
+        - name: registry
+          hostPath:
+            path: {{ $kubelet }}/plugins_registry
+            type: Directory
+        - name: pods
+          hostPath:
+            path: {{ $kubelet }}/pods
+            type: Directory
+        # For the container "volumes" alone.
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap:
+                  name: kube-root-ca.crt
+                  items: [{key: ca.crt, path: ca.crt}]
+              - downwardAPI:
+                  items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]

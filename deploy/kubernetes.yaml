@@ -1,0 +1,223 @@
+# The Helm chart as one file for `kubectl apply`; see docs/kubernetes.md. Made by scripts/build/manifest.sh.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: lockstep
+  labels:
+    pod-security.kubernetes.io/enforce: privileged
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: lockstep
+  namespace: lockstep
+automountServiceAccountToken: false
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata:
+  name: lockstep
+provisioner: csi.lockstep.dev
+reclaimPolicy: Delete
+parameters:
+  staleStart: "false"
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: lockstep
+rules:
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get, list, create, delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: lockstep
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: lockstep}
+subjects:
+  - kind: ServiceAccount
+    name: lockstep
+    namespace: lockstep
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: lockstep
+  namespace: lockstep
+rules:
+  # The first pod creates this Secret, so no upgrade replaces it. The right to create cannot be bound to a name.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [lockstep-cluster]
+    verbs: [get, update]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    resourceNames: [lockstep]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: lockstep
+  namespace: lockstep
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: lockstep}
+subjects:
+  - kind: ServiceAccount
+    name: lockstep
+    namespace: lockstep
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: lockstep
+  namespace: lockstep
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: lockstep
+  # One at a time, so that a majority remains.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: {maxUnavailable: 1}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: lockstep
+      annotations:
+        kubectl.kubernetes.io/default-container: node
+    spec:
+      serviceAccountName: lockstep
+      hostNetwork: true
+      dnsPolicy: Default
+      enableServiceLinks: false
+      # A node needs up to 80 s to make its last writes durable.
+      terminationGracePeriodSeconds: 90
+      priorityClassName: system-node-critical
+      nodeSelector:
+        kubernetes.io/os: linux
+      containers:
+        - name: node
+          image: "lockstep:0.1.0"
+          imagePullPolicy: IfNotPresent
+          args: [pod]
+          env:
+            - name: LOCKSTEP_ID
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: HOST_IP
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            - name: LOCKSTEP_LISTEN
+              value: "$(HOST_IP):8001"
+            - name: LOCKSTEP_HTTP
+              value: "127.0.0.1:9801"
+          ports:
+            - name: peers
+              containerPort: 8001
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, LEASE]
+          readinessProbe:
+            httpGet:
+              host: 127.0.0.1
+              port: 9801
+              path: /readyz
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          volumeMounts:
+            - {name: directory, mountPath: /srv}
+        - name: volumes
+          image: "lockstep:0.1.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - volumes
+            - kubernetes
+            - --node=$(NODE)
+            - --kubelet=/var/lib/kubelet
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          # Mounts reach the machine only from a privileged container.
+          securityContext:
+            privileged: true
+          # Ready once the kubelet knows the driver, and the node has its role and its files. Else the line says why.
+          readinessProbe:
+            exec:
+              command: [sh, -c, 'read -r line </tmp/lockstep-readiness; echo "$line"; [ "$line" = ready ]']
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          volumeMounts:
+            - {name: directory, mountPath: /srv}
+            - {name: uses, mountPath: /run/lockstep-kubernetes}
+            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - name: registry
+              mountPath: /var/lib/kubelet/plugins_registry
+            - name: pods
+              mountPath: /var/lib/kubelet/pods
+              mountPropagation: Bidirectional
+      volumes:
+        - name: directory
+          hostPath:
+            path: /var/lib/lockstep
+            type: DirectoryOrCreate
+        - name: uses
+          hostPath:
+            path: /run/lockstep-kubernetes
+            type: DirectoryOrCreate
+        - name: registry
+          hostPath:
+            path: /var/lib/kubelet/plugins_registry
+            type: Directory
+        - name: pods
+          hostPath:
+            path: /var/lib/kubelet/pods
+            type: Directory
+        # For the container "volumes" alone.
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap:
+                  name: kube-root-ca.crt
+                  items: [{key: ca.crt, path: ca.crt}]
+              - downwardAPI:
+                  items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]
+---
+apiVersion: storage.k8s.io/v1
+kind: CSIDriver
+metadata:
+  name: csi.lockstep.dev
+spec:
+  attachRequired: false
+  podInfoOnMount: true
+  # The kubelet passes fsGroup to the driver, and changes no file itself.
+  fsGroupPolicy: File
+  volumeLifecycleModes: [Persistent]

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# Prints deploy/kubernetes.yaml: the Helm chart with its default values, or with those that the arguments set.
+set -eu
+cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
+PATH=$PATH:$PWD/target/helm/bin
+
+cat <<END
+# The Helm chart as one file for \`kubectl apply\`; see docs/kubernetes.md. Made by scripts/build/manifest.sh.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: lockstep
+  labels:
+    pod-security.kubernetes.io/enforce: privileged
+END
+helm template lockstep deploy/helm/lockstep --namespace lockstep "$@" | sed '/^# Source: /d; /^$/d'
