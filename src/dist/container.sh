@@ -13,7 +13,9 @@ if [[ ${0##*/} != lockstep && ${1:-} = pod ]]; then
   handed=$volume/.lockstep/kubernetes
   trap 'exit 143' TERM INT
   [ -s "$handed/with" ] || echo "lockstep: waiting for the container \"volumes\" of this pod; its log says why" >&2
-  until [ -s "$handed/with" ]; do
+  # An administrator creates "hold" for commands that need a stopped node.
+  [ ! -e "$handed/hold" ] || echo "lockstep: the node does not start until $handed/hold is deleted" >&2
+  until [[ -s $handed/with && ! -e $handed/hold ]]; do
     sleep 1 &
     wait "$!"
   done

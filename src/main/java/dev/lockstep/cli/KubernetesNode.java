@@ -44,7 +44,7 @@ record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) 
     }
 
     @Override
-    public List<Colleague> members() throws IOException, InterruptedException {
+    public List<Colleague> colleagues() throws IOException, InterruptedException {
         return roster(connection.open()).members().stream()
                 .map(one -> new Colleague(one.node(), one.votes(), one.reader()))
                 .toList();

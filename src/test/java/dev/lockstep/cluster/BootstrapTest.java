@@ -130,6 +130,25 @@ final class BootstrapTest {
     }
 
     @Test
+    void machinesThatOnlyJoinFoundNothing() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Bootstrap.Listed usual = scene.machines.getFirst().listed;
+            Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true);
+            scene.machines.forEach(machine -> machine.listed = joining);
+            assertWaiting(scene, "waiting for a member among the list");
+        }
+    }
+
+    @Test
+    void foundersDoNotCountOnAMachineThatOnlyJoins() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Machine last = scene.machines.getLast();
+            last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);
+            assertWaiting(scene, "web3 was given --with the list --join-only");
+        }
+    }
+
+    @Test
     void foundersNeedDifferentNames() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().name = new NodeId("web1");

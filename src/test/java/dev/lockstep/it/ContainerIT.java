@@ -154,6 +154,43 @@ final class ContainerIT {
         assertThat(init.output() + output()).doesNotContain("is lost with this container");
     }
 
+    @Test
+    void podFoundsItsClusterOnceTheDriverHasWrittenItsFiles() throws Exception {
+        Process container = container("node1", VOLUME, "pod");
+        awaitOutput("waiting for the container \"volumes\"");
+        Path handed = Files.createDirectories(home.resolve("volume/.lockstep/kubernetes"));
+        Files.writeString(handed.resolve("secret"), "s".repeat(32));
+        Files.createFile(handed.resolve("found"));
+        Files.writeString(handed.resolve("with"), "192.0.2.10");
+        awaitOutput("node1 runs: ");
+        assertThat(home.resolve("volume/.lockstep/lockstep.toml")).content().contains("numbers", "kubernetes/secret");
+        container.destroy();
+        assertThat(container.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
+    }
+
+    /// A program that only prints its arguments takes the place of Lockstep. Its first `up` ends by the timeout.
+    @Test
+    void podThatIsNoFounderOnlyJoinsAndReadsTheAddressesAgain() throws Exception {
+        Files.writeString(home.resolve("lockstep-program"), """
+                #!/bin/sh
+                echo "ran $*"
+                grep -q 11 srv/.lockstep/kubernetes/with || exit 1
+                echo 192.0.2.12 >srv/.lockstep/kubernetes/with
+                touch srv/.lockstep/kubernetes/hold
+                exit 4
+                """);
+        Path handed = Files.createDirectories(home.resolve("volume/.lockstep/kubernetes"));
+        Files.writeString(handed.resolve("with"), "192.0.2.11");
+        Process container = container("node1", VOLUME, "pod");
+        awaitOutput("hold is deleted");
+        Files.writeString(handed.resolve("with"), "192.0.2.13");
+        Files.delete(handed.resolve("hold"));
+        assertThat(container.waitFor()).isEqualTo(1);
+        assertThat(output().lines().filter(line -> line.startsWith("ran ")))
+                .map(line -> line.replaceAll(" --owners.* --with| --timeout.*", ""))
+                .containsExactly("ran up 192.0.2.11 --join-only", "ran up 192.0.2.13 --join-only");
+    }
+
     /// Libraries ask for the local host. The node then looks its own address up, to listen and to invite.
     @Test
     void nameOfTheMachineKeepsItsAddress() throws Exception {

@@ -97,8 +97,8 @@ record BindMounts(Path scratch) {
                 .findFirst();
     }
 
-    /// Restrictions take a remount, which does not propagate to other namespaces. So they are set on a mount in the scratch
-    /// directory, and that is bound to the target, which has them from its first moment. Those of the source remain.
+    /// Restrictions take a remount, which does not propagate to other namespaces. So they are set on a mount in
+    /// the scratch directory, and that is bound to the target. The restrictions of the source remain.
     void bind(Path source, Path target, Set<Restriction> restrictions) throws IOException {
         Path between = Files.createTempDirectory(scratch, "mount").toRealPath();
         try {
@@ -107,7 +107,12 @@ record BindMounts(Path scratch) {
                 Set<Restriction> all = EnumSet.noneOf(Restriction.class);
                 all.addAll(restrictions);
                 at(between).ifPresent(inherited -> all.addAll(inherited.restrictions()));
-                mount(source, between, MS_BIND | MS_REMOUNT | all.stream().mapToLong(one -> one.flag).sum());
+                mount(
+                        source,
+                        between,
+                        MS_BIND
+                                | MS_REMOUNT
+                                | all.stream().mapToLong(one -> one.flag).sum());
                 mount(between, target, MS_BIND);
             } finally {
                 unbind(between);
@@ -133,11 +138,11 @@ record BindMounts(Path scratch) {
     }
 
     @FunctionalInterface
-    private interface SystemCall {
+    private interface MountCall {
         int make(Arena arena, MemorySegment state) throws Throwable;
     }
 
-    private static void call(String action, SystemCall call) throws IOException {
+    private static void call(String action, MountCall call) throws IOException {
         int errno;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());

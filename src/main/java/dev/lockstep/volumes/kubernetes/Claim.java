@@ -86,9 +86,10 @@ record Claim(JsonNode object) {
     Optional<String> refusal() {
         JsonNode spec = object.path("spec");
         if (!SHARED_MODES.containsAll(askedModes())) {
-            return Optional.of("ReadWriteOnce and ReadWriteOncePod are refused: every node writes its own copy, and locks"
-                    + " do not reach other nodes, which would damage a database. For files that pods share, ask for"
-                    + " ReadWriteMany alone; for a database, use another storage class");
+            return Optional.of(
+                    "ReadWriteOnce and ReadWriteOncePod are refused: every node writes its own copy, and locks"
+                            + " do not reach other nodes, which would damage a database. For files that pods share, ask for"
+                            + " ReadWriteMany alone; for a database, use another storage class");
         }
         if (spec.path("volumeMode").asString("").equals("Block")) {
             return Optional.of("volumeMode Block is refused: a volume of Lockstep is a directory");

@@ -15,7 +15,7 @@ record DeletedNodes(KubernetesApi api, PodNode node) {
         ClusterSecret secret = new ClusterSecret(api);
         Set<String> ofPods = secret.read().map(ClusterSecret.Terms::nodes).orElse(Set.of());
         IOException refusal = null;
-        for (PodNode.Colleague member : node.members()) {
+        for (PodNode.Colleague member : node.colleagues()) {
             String name = member.name();
             if (!ofPods.contains(name) || api.find("/api/v1/nodes/" + name).isPresent()) {
                 continue;

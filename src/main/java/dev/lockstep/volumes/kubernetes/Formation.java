@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
 /// `with` for `lockstep up --join-only`, and on one machine `found`, for `lockstep init`. One thread.
 ///
 /// The founder is the first machine that writes its ticket into the [ClusterSecret]. It may try only if all pods have
-/// entered their machines there as blank, and no PersistentVolume of an earlier cluster exists: the Secret may have been
-/// deleted. The ticket is a random number on the founder's disk, and is deleted once that has a state. So a founder
-/// that loses its disk joins like any other machine.
+/// entered their machines there as blank, and no PersistentVolume of an earlier cluster exists: the Secret may have
+/// been deleted. The ticket is a random number on the founder's disk, and is deleted once that has a state. So a
+/// founder that loses its disk joins like any other machine.
 final class Formation {
     private static final String DAEMON_SET = "lockstep";
     private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
@@ -66,7 +66,8 @@ final class Formation {
             write("found", "");
         }
         handOver(terms, pods);
-        return Optional.of(isFounder ? "founding the cluster" : "joining the cluster; see the log of the container node");
+        return Optional.of(
+                isFounder ? "founding the cluster" : "joining the cluster; see the log of the container node");
     }
 
     private Optional<String> obstacle(ClusterSecret.Terms terms, List<JsonNode> pods)
@@ -83,8 +84,8 @@ final class Formation {
         }
         return PersistentVolume.list(api).stream()
                 .findFirst()
-                .map(old -> "no cluster is founded, because the PersistentVolume " + old.name() + " belongs to an earlier"
-                        + " one: bring back its machines, or delete its PersistentVolumes");
+                .map(old -> "no cluster is founded, because the PersistentVolume " + old.name()
+                        + " belongs to an earlier" + " one: bring back its machines, or delete its PersistentVolumes");
     }
 
     /// @param checked the terms that allowed a founding; a Secret that was created anew since then is left as it is

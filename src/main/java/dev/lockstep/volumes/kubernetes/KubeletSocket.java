@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -28,10 +30,14 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerDomainSocke
 import org.apache.ratis.thirdparty.io.netty.channel.unix.DomainSocketAddress;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
-/// Serves the kubelet's plug-in registration and the Identity and Node services of CSI, on one Unix socket. gRPC answers
-/// all other calls with UNIMPLEMENTED. Each call has a thread of its own; the kubelet makes one for each mount at most.
+/// Serves the kubelet's plug-in registration and the Identity and Node services of CSI, on one Unix socket. gRPC
+/// answers all other calls with UNIMPLEMENTED. Each call has a thread of its own; the kubelet makes one for each mount
+/// at most.
 final class KubeletSocket implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+    /// Referenced, so that its level lasts: gRPC logs the classes of Netty that it finds.
+    private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
+
     private static final Csi.Nothing NOTHING = Csi.Nothing.getDefaultInstance();
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -67,6 +73,7 @@ final class KubeletSocket implements AutoCloseable {
     /// @param socket in the kubelet's `plugins_registry`, where it finds the driver
     /// @param node   the name of this machine in Kubernetes
     KubeletSocket(Path socket, String node, String version, PodMounts mounts) {
+        GRPC_LOG.setLevel(Level.WARNING);
         this.socket = socket;
         this.mounts = mounts;
         this.server = NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toString()))

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The process beside the node in each pod of the DaemonSet: the kubelet's socket, and one loop for each duty, so that a
-/// silent API server or node holds up only the duties that need it. Claims and deleted nodes are the leader's duties.
+/// The process beside the node in each pod of the DaemonSet: the kubelet's socket, and one loop for each duty, so that
+/// a silent API server or node holds up only the duties that need it. Claims and deleted nodes are the leader's duties.
 public final class KubernetesDriver implements AutoCloseable {
     /// Of the CSI driver and of the provisioner.
     static final String NAME = "csi.lockstep.dev";
@@ -37,7 +37,7 @@ public final class KubernetesDriver implements AutoCloseable {
     private final RolloutGate gate;
     private final List<Periodic> loops;
 
-    /// Why this machine is no member. Written by the loop of the [Formation].
+    /// Why this machine is no member, or the [Formation] has failed. Written by the loop of that.
     private volatile Optional<String> outside = Optional.empty();
     /// Of the loop of the uses.
     private boolean hasAdopted;
@@ -50,7 +50,7 @@ public final class KubernetesDriver implements AutoCloseable {
     /// @param kubelet   the kubelet's root directory
     /// @param handed    directory of the files for the node's container
     /// @param run       a directory that outlasts the container, and not a reboot
-    /// @param readiness the file for the probe, which ends with the container: `ready`, or one line that says why not
+    /// @param readiness the file for the probe, which ends with the container: `ready`, or the reason
     public record Site(String node, Path kubelet, Path handed, Path run, Path readiness) {}
 
     @FunctionalInterface
@@ -87,7 +87,12 @@ public final class KubernetesDriver implements AutoCloseable {
     }
 
     private Duration form() throws IOException, InterruptedException {
-        outside = formation.round();
+        try {
+            outside = formation.round();
+        } catch (IOException notNow) {
+            outside = Optional.of(String.valueOf(notNow.getMessage()));
+            throw notNow;
+        }
         return outside.isPresent() ? OFTEN : SELDOM;
     }
 

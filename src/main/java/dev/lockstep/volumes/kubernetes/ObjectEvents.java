@@ -44,15 +44,24 @@ final class ObjectEvents {
             return;
         }
         Map<String, Object> event = Map.of(
-                "metadata", Map.of("name", name),
-                "involvedObject", about,
-                "type", type,
-                "reason", reason,
-                "message", message,
-                "source", Map.of("component", KubernetesDriver.NAME),
-                "firstTimestamp", now.toString(),
-                "lastTimestamp", now.toString(),
-                "count", 1);
+                "metadata",
+                Map.of("name", name),
+                "involvedObject",
+                about,
+                "type",
+                type,
+                "reason",
+                reason,
+                "message",
+                message,
+                "source",
+                Map.of("component", KubernetesDriver.NAME),
+                "firstTimestamp",
+                now.toString(),
+                "lastTimestamp",
+                now.toString(),
+                "count",
+                1);
         boolean _ = api.create("/api/v1/namespaces/" + about.getOrDefault("namespace", "default") + "/events", event);
         written.put(name, period);
     }

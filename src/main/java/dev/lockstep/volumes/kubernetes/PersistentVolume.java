@@ -13,7 +13,8 @@ record PersistentVolume(JsonNode object) {
     private static final String MAKER = "pv.kubernetes.io/provisioned-by";
 
     static List<PersistentVolume> list(KubernetesApi api) throws IOException, InterruptedException {
-        return api.list(COLLECTION, one -> one.at("/spec/csi/driver").asString("").equals(KubernetesDriver.NAME))
+        return api
+                .list(COLLECTION, one -> one.at("/spec/csi/driver").asString("").equals(KubernetesDriver.NAME))
                 .stream()
                 .map(PersistentVolume::new)
                 .toList();
@@ -24,12 +25,18 @@ record PersistentVolume(JsonNode object) {
         Map<String, Object> source = Map.of(
                 "driver", KubernetesDriver.NAME,
                 "volumeHandle", volume.text(),
-                "volumeAttributes", storageClass.path("parameters").asOptional().<Object>map(all -> all).orElse(Map.of()));
+                "volumeAttributes",
+                        storageClass
+                                .path("parameters")
+                                .asOptional()
+                                .<Object>map(all -> all)
+                                .orElse(Map.of()));
         Map<String, Object> spec = Map.of(
                 "storageClassName", claim.className(),
                 "accessModes", claim.accessModes(),
                 "capacity", Map.of("storage", claim.object().at("/spec/resources/requests/storage")),
-                "persistentVolumeReclaimPolicy", storageClass.path("reclaimPolicy").asString("Delete"),
+                "persistentVolumeReclaimPolicy",
+                        storageClass.path("reclaimPolicy").asString("Delete"),
                 "mountOptions", storageClass.path("mountOptions").valueStream().toList(),
                 "claimRef", claim.reference(),
                 "csi", source);

@@ -119,7 +119,8 @@ final class PodMounts {
         }
     }
 
-    /// Releases the uses whose mounts are gone: the driver was killed between two steps, or somebody has unmounted them.
+    /// Releases the uses whose mounts are gone: the driver was killed between two steps, or somebody has unmounted
+    /// them.
     void releaseUnmounted() throws IOException, InterruptedException {
         for (Mounts.Held held : uses.held()) {
             Path target = Path.of(held.id());

@@ -24,7 +24,7 @@ public interface PodNode {
     boolean hasPlaced(long logIndex) throws IOException, InterruptedException;
 
     /// All members, including this one.
-    List<Colleague> members() throws IOException, InterruptedException;
+    List<Colleague> colleagues() throws IOException, InterruptedException;
 
     /// Refuses if the majority or the last copy of a file would be lost.
     void remove(String member) throws IOException, InterruptedException;

@@ -120,7 +120,8 @@ final class Provisioner {
                         && claim.qualifiedName().equals(one.labels().get(Claim.LABEL))
                         && !one.name().equals(claim.newVolume())
                         && existing.stream()
-                                .noneMatch(other -> other.handle().equals(one.name().text())))
+                                .noneMatch(other ->
+                                        other.handle().equals(one.name().text())))
                 .max(Comparator.comparing(one -> one.labels().getOrDefault(Claim.CREATED_LABEL, "")))
                 .map(Volume::name);
     }
@@ -136,8 +137,8 @@ final class Provisioner {
         if (!isStillDue) {
             return;
         }
-        boolean isShared = existing.stream()
-                .anyMatch(other -> other.handle().equals(released.handle()) && !other.isToBeRemoved());
+        boolean isShared =
+                existing.stream().anyMatch(other -> other.handle().equals(released.handle()) && !other.isToBeRemoved());
         if (!isShared) {
             removeVolume(new VolumeName(released.handle()));
         }

@@ -70,7 +70,9 @@ record Publication(
     }
 
     static Path target(String text) throws StatusException {
-        if (!text.startsWith("/") || text.contains("\0") || Path.of(text).normalize().getNameCount() == 0) {
+        if (!text.startsWith("/")
+                || text.contains("\0")
+                || Path.of(text).normalize().getNameCount() == 0) {
             throw invalid("target_path is required, as an absolute path");
         }
         return Path.of(text).normalize();

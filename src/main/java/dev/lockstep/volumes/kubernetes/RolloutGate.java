@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Decides whether a rollout may stop the next node: this one is ready, votes unless three others do, and has placed
-/// the files that were committed when it became ready. Later commits do not count, or a busy folder would never be ready.
-/// One thread.
+/// the files that were committed when it became ready. Later commits do not count, or a busy folder would never be
+/// ready. One thread.
 final class RolloutGate {
     /// As many as `lockstep up` keeps.
     private static final int VOTERS = 3;
@@ -38,7 +38,7 @@ final class RolloutGate {
             awaitedIndex = UNKNOWN;
             return Optional.of("the node sees no majority, or is catching up");
         }
-        if (!hasRole(node.members())) {
+        if (!hasRole(node.colleagues())) {
             return Optional.of("the node does not vote yet");
         }
         if (awaitedIndex == UNKNOWN) {
