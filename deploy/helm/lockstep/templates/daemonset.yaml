@@ -91,7 +91,14 @@ spec:
           # Ready once the kubelet knows the driver, and the node has its role and its files. Else the line says why.
           readinessProbe:
             exec:
-              command: [sh, -c, 'read -r line </tmp/lockstep-readiness; echo "$line"; [ "$line" = ready ]']
+              command:
+                - sh
+                - -c
+                - |
+                  line="the driver is starting"
+                  [ ! -e /tmp/lockstep-readiness ] || read -r line </tmp/lockstep-readiness
+                  echo "$line"
+                  [ "$line" = ready ]
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{- toYaml .Values.resources.volumes | nindent 12 }}

@@ -4,6 +4,7 @@ import dev.lockstep.model.Build;
 import dev.lockstep.volumes.Volumes;
 import dev.lockstep.volumes.kubernetes.KubernetesApi;
 import dev.lockstep.volumes.kubernetes.KubernetesDriver;
+import dev.lockstep.volumes.kubernetes.PodNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -37,8 +38,17 @@ final class KubernetesVolumesCommand implements Callable<Integer> {
         return ApiOptions.guarded(this::serve);
     }
 
+    /// The usual advice, such as `lockstep init`, would be wrong in a pod.
+    private static ApiClient connect() throws PodNode.NotRunning {
+        try {
+            return ApiClient.connect(null, null, PRIVATE.resolve("lockstep.toml"));
+        } catch (IOException silent) {
+            throw new PodNode.NotRunning(silent);
+        }
+    }
+
     private int serve() throws IOException, InterruptedException {
-        ApiClient.Connection node = () -> ApiClient.connect(null, null, PRIVATE.resolve("lockstep.toml"));
+        ApiClient.Connection node = KubernetesVolumesCommand::connect;
         BlockingQueue<Throwable> defects = new ArrayBlockingQueue<>(1);
         try (KubernetesApi api = KubernetesApi.ofPod(System.getenv());
                 KubernetesDriver driver = new KubernetesDriver(

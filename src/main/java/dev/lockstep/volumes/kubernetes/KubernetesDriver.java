@@ -139,6 +139,8 @@ public final class KubernetesDriver implements AutoCloseable {
                 Duration pause = chore.round();
                 logged.set("");
                 return Optional.of(pause);
+            } catch (PodNode.NotRunning reportedAsReadiness) {
+                return Optional.of(OFTEN);
             } catch (IOException notNow) {
                 String cause = String.valueOf(notNow.getMessage());
                 if (!cause.equals(logged.getAndSet(cause))) {

@@ -6,6 +6,13 @@ import java.util.List;
 /// The node in this pod, beyond its volumes. Calls throw an `IOException` with a line for people if it does not answer.
 /// Thread-safe.
 public interface PodNode {
+    /// The node does not run, as at each start of the pod.
+    final class NotRunning extends IOException {
+        public NotRunning(IOException cause) {
+            super("Lockstep's node on this machine does not run; see the log of the container \"node\"", cause);
+        }
+    }
+
     /// @param isReader whether it neither votes nor is about to
     record Colleague(String name, boolean votes, boolean isReader) {}
 
