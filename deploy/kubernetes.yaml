@@ -180,7 +180,7 @@ spec:
           resources:
             requests:
               cpu: 50m
-              memory: 128Mi
+              memory: 160Mi
           volumeMounts:
             - {name: directory, mountPath: /srv}
             - {name: uses, mountPath: /run/lockstep-kubernetes}

@@ -34,4 +34,4 @@ resources:
   node:
     requests: {cpu: 100m, memory: 256Mi}
   volumes:
-    requests: {cpu: 50m, memory: 128Mi}
+    requests: {cpu: 50m, memory: 160Mi}
