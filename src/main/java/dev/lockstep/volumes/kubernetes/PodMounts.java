@@ -91,11 +91,14 @@ final class PodMounts {
     private Path acquire(Publication wanted, Path target) throws StatusException, InterruptedException {
         try {
             return uses.acquire(wanted.volume(), target.toString(), wanted.user(), patience, wanted.mayBeStale());
+        } catch (VolumeRefused refused) {
+            throw (refused.reason() == VolumeRefused.Reason.UNKNOWN ? Status.NOT_FOUND : Status.UNAVAILABLE)
+                    .withDescription(refused.getMessage())
+                    .asException();
         } catch (IOException notNow) {
-            boolean isUnknown =
-                    notNow instanceof VolumeRefused refused && refused.reason() == VolumeRefused.Reason.UNKNOWN;
-            throw (isUnknown ? Status.NOT_FOUND : Status.UNAVAILABLE)
-                    .withDescription(notNow.getMessage())
+            throw Status.UNAVAILABLE
+                    .withDescription("the volume " + wanted.volume() + " waits for this machine's node, which may be"
+                            + " starting, catching up or cut off: " + notNow.getMessage())
                     .asException();
         }
     }
