@@ -410,10 +410,62 @@ async function behindProxy() {
     });
 }
 
+const record = (state, ...uses) => JSON.stringify({ state, uses: uses.map(([node, user]) => ({ node, id: user, user })), labels: {} });
+
+async function volumes() {
+    await task('volumes are listed with their sizes and users, once there are some', async () => {
+        write({ 'volumes/of an encyclopedia.txt': 'A to K' });
+        sync();
+        const page = await visit('overview');
+        const tab = page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Volumes' });
+        assert.equal(await tab.count(), 0);
+
+        const markup = '<img src=x onerror=alert(1)>';
+        write({
+            'volumes/uploads/a.jpg': randomBytes(1500),
+            'volumes/uploads/new/b.jpg': randomBytes(500),
+            'volumes/shop/media-1a2b3c4d/logo.svg': 'logo',
+            'volumes/cache/page.html': 'old',
+            'volumes/.records/uploads.json': record('LIVE', ['web1', 'container shop-web-1'], ['web2', markup]),
+            'volumes/.records/shop/media-1a2b3c4d.json': record('LIVE', ['web3', 'pod shop/web-0']),
+            'volumes/.records/cache.json': record('LIVE'),
+            'volumes/.records/broken.json': '{',
+            'volumes/.records/x; reboot.json': record('REMOVED'),
+        });
+        sync();
+        await tab.click();
+        await page.getByRole('heading', { name: '3 volumes' }).waitFor();
+        const lines = async selector => (await page.locator(selector).allInnerTexts()).map(text => text.replace(/\s+/g, ' ').trim());
+        assert.deepEqual(await lines('tbody tr'), [
+            'cache 3 B 1 file nobody History',
+            'shop/media-1a2b3c4d 4 B 1 file pod shop/web-0 on web3 History',
+            `uploads 2 KB 2 files container shop-web-1 on web1 ${markup} on web2 History`,
+        ]);
+
+        rmSync(inFolder('volumes/cache'), { recursive: true });
+        write({ 'volumes/.records/cache.json': record('REMOVED') });
+        sync();
+        await page.getByRole('heading', { name: '2 volumes' }).waitFor();
+        assert.match((await lines('.versions li')).join('|'), /^cache deleted \w+ [\d:]+ by web1 lockstep volumes restore cache$/);
+        await everywhere(page, 'day-volumes');
+
+        await page.setViewportSize({ width: 1440, height: 900 });
+        for (const [from, to] of [[/^uploads$/, 'a.jpg'], [/^cache deleted/, /page\.html|cache/]]) {
+            await page.getByRole('link', { name: from }).click();
+            await page.locator('main:not(.volumes)').getByRole('link', { name: to }).first().waitFor();
+            await press(page, 'g v');
+        }
+        await page.getByRole('link', { name: 'History of uploads' }).click();
+        await page.waitForURL(/#history\/volumes\/uploads\/$/);
+        await close(page);
+    });
+}
+
 export async function workingDay() {
     try {
         await behindProxy();
         await list();
+        await volumes();
         await previews();
         await uploads();
     } finally {

@@ -4,10 +4,10 @@ import { get } from './api.js';
 import { directoryOf, link, moment, size, versionsLink } from './format.js';
 import { icon, name } from './parts.js';
 import { close, closeButton, drawDialog, open as openDialog, say } from './dialog.js';
-import { draw, drawSoon, drawWith, mayChange, onChanges, start, state } from './state.js';
+import { calmly, draw, drawSoon, drawWith, mayChange, onChanges, start, state } from './state.js';
 import { acceptDrops, isUploading, uploads } from './upload.js';
 import { isBusy, progress } from './progress.js';
-import { search as searchFolder } from './folder.js';
+import { list, search as searchFolder } from './folder.js';
 import * as overview from './overview.js';
 import * as me from './me.js';
 
@@ -17,8 +17,12 @@ const TITLES = {
     activity: 'Activity',
     history: 'History',
     conflicts: 'Conflicts',
+    volumes: 'Volumes',
     nodes: 'Nodes',
 };
+let hasVolumes = false;
+/** The screens that this folder has, as `[id, title]`. */
+const offered = () => Object.entries(TITLES).filter(([id]) => id !== 'volumes' || hasVolumes);
 /** Those that were needed so far. */
 const screens = { overview };
 const FOUND_SHOWN = 12;
@@ -87,6 +91,7 @@ function announce({ kind, tone, node, title }) {
 }
 
 let contact = state.contact;
+let isFirstContact = true;
 
 /** Whether the node answers again, so that what could not be read is read now. */
 function isBack() {
@@ -100,11 +105,23 @@ const findFolders = () =>
         .then(async ({ folders }) => folders.length > 1 && (await import('./folders.js')).offer(folders))
         .catch(() => {});
 
+const findVolumes = calmly(async () => {
+    const records = await list('volumes/.records', null, { limit: 1 }).catch(() => null);
+    hasVolumes ||= records?.entries.length > 0;
+    if (hasVolumes) drawSoon();
+});
+
 function paint() {
     if (isBack()) {
         if (isIncomplete && !isUploading()) location.reload();
         else go(true);
         findFolders();
+        findVolumes();
+    }
+    // Without a majority the request is another one, so the state of the cluster has to be known.
+    if (isFirstContact && state.cluster) {
+        isFirstContact = false;
+        findVolumes();
     }
     const verdict = overview.verdict();
     const isSignedOut = state.contact === 'signed out';
@@ -113,7 +130,7 @@ function paint() {
     part('main').className = isSignedOut ? 'overview' : page;
     document.body.classList.toggle('signed-out', isSignedOut);
     part('folder').textContent = isSignedOut ? '' : (state.cluster?.folder ?? '');
-    render(isSignedOut ? nothing : Object.entries(TITLES).map(tab), part('nav'));
+    render(isSignedOut ? nothing : offered().map(tab), part('nav'));
     render(
         html`${icon(verdict.tone)}<span
                 >${verdict.tone === 'ok' ? 'All is well' : verdict.title.replace(/[.:,](\s.*)?$/, '')}</span
@@ -151,7 +168,7 @@ let typing = 0;
 let isEager = false;
 
 const places = () => [
-    ...Object.entries(TITLES).map(([id, title]) => [`#${id}`, title, 'page']),
+    ...offered().map(([id, title]) => [`#${id}`, title, 'page']),
     ['#nodes', 'Add a node', 'action'],
     ['#history', 'Bring back a deleted file', 'action'],
     ['#conflicts', 'Settle conflicts', 'action'],
@@ -246,10 +263,10 @@ part('search').addEventListener('click', search);
 
 // ---- keys -----------------------------------------------------------------------------------------------------------
 
-const KEYS = [
+const shortcuts = () => [
     ['/', 'search files, nodes and actions'],
     ['Ctrl K', 'the same, also while typing'],
-    ...Object.entries(TITLES).map(([id, title]) => [`g ${id[0]}`, title.toLowerCase()]),
+    ...offered().map(([id, title]) => [`g ${id[0]}`, title.toLowerCase()]),
     ['↑ ↓', 'move in a list'],
     ['Enter', 'open'],
     ['Backspace', 'to the directory above'],
@@ -274,7 +291,7 @@ const keys = () =>
         () =>
             html`<h2 id="dialog-title">Keys</h2>
                 <dl class="keys">
-                    ${KEYS.map(
+                    ${shortcuts().map(
                         ([key, does]) =>
                             html`<div>
                                 <dt>${key.split(' ').map(one => html`<kbd>${one}</kbd> `)}</dt>
@@ -309,7 +326,7 @@ const HAS_ARROWS = 'textarea, select, input:not([type=checkbox], #query, #within
 let before = '';
 
 function single({ key }) {
-    const screen = before === 'g' && Object.keys(TITLES).find(id => id[0] === key);
+    const screen = before === 'g' && offered().find(([id]) => id[0] === key)?.[0];
     before = key;
     if (screen) location.hash = screen;
     else if (key === '/') search();
@@ -341,7 +358,10 @@ addEventListener('keydown', event => {
 // ---- start ----------------------------------------------------------------------------------------------------------
 
 drawWith(paint);
-onChanges(changes => screens[page].changed?.(changes));
+onChanges(changes => {
+    if (!hasVolumes && changes.some(({ path }) => path.startsWith('volumes/'))) findVolumes();
+    screens[page].changed?.(changes);
+});
 acceptDrops(() => (page === 'files' ? screens.files.dropTarget() : mayChange() ? '' : null));
 addEventListener('hashchange', () => go());
 addEventListener('beforeunload', event => {
