@@ -31,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
             VolumesCommand.Restore.class,
             VolumesCommand.Remove.class,
             KubernetesVolumesCommand.class,
+            DockerVolumesCommand.class,
         })
 final class VolumesCommand implements Callable<Integer> {
     @Mixin

@@ -84,6 +84,12 @@ public final class Mounts {
         });
     }
 
+    /// Adds a use of a volume that this machine has acquired. Never waits for the node: the record gets it by
+    /// [#reconcile].
+    public void hold(VolumeName name, String id, String user) throws IOException {
+        var _ = file.add(new Held(name, id, user));
+    }
+
     /// Never waits for the node: the record keeps the use until [#reconcile].
     public void release(VolumeName name, String id) throws IOException {
         file.remove(name, id);

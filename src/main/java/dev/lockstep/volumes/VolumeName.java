@@ -20,7 +20,7 @@ public record VolumeName(String text) implements Comparable<VolumeName> {
         }
     }
 
-    static boolean isValid(String text) {
+    public static boolean isValid(String text) {
         return VALID.matcher(text).matches();
     }
 
