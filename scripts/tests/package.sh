@@ -149,6 +149,17 @@ on 1 systemctl enable --now lockstep-hooks
 inside 2 'echo one >/srv/shared/certificate'
 wait_for "the hook runs" inside 1 grep -q certificate seen
 on 1 lockstep hooks
+# engine CALL NAME: as Docker calls the volume plug-in of server 1.
+engine() {
+  curl -sf --noproxy '*' --unix-socket "/proc/$(cat "$work/server1/init")/root/run/docker/plugins/lockstep.sock" \
+    --data "{\"Name\": \"$2\", \"ID\": \"a\"}" "http://plugin/VolumeDriver.$1"
+}
+check "the volume plug-in is not enabled by the package" inside 1 '! systemctl is-enabled --quiet lockstep-volumes'
+on 1 systemctl enable --now lockstep-volumes
+check "it creates a volume" test "$(engine Create uploads)" = '{}'
+check "and mounts it" test "$(engine Mount uploads)" = '{"Mountpoint":"/srv/shared/volumes/uploads"}'
+check "which belongs to root" inside 1 '[ "$(stat -c "%a %u" /srv/shared/volumes/uploads)" = "755 0" ]'
+plugin=$(inside 1 systemctl show -P MainPID lockstep-volumes)
 inside 1 'rm lockstep_*_amd64.deb'
 # Whatever it brings for /etc is different.
 repack 1 +next 'if [ -e etc ]; then find etc -type f -exec sed -i "\$ a # changed" {} +; fi'
@@ -158,8 +169,11 @@ check "the node runs again, with its configuration" inside 1 'systemctl is-activ
 inside 2 'echo two >/srv/shared/key'
 wait_for "the hook runs after the upgrade" inside 1 grep -q key seen
 check "what it left in the background runs on" inside 1 'kill -0 "$(cat background)"'
-inside 1 'systemctl disable --now lockstep-hooks'
-check "stopping the hooks is no failure" inside 1 '! systemctl is-failed --quiet lockstep-hooks'
+check "the plug-in was restarted" test "$(inside 1 systemctl show -P MainPID lockstep-volumes)" != "$plugin"
+check "it has kept its mount" inside 1 'grep -q uploads /run/lockstep-volumes/mounts.json'
+check "it removes the volume" test "$(engine Remove uploads)" = '{}'
+inside 1 'systemctl disable --now lockstep-hooks lockstep-volumes'
+check "stopping hooks and plug-in is no failure" inside 1 '! systemctl is-failed --quiet lockstep-hooks lockstep-volumes'
 inside 1 'echo "after the upgrade" >/srv/shared/report.txt'
 on 1 lockstep sync --all
 check "it takes part" inside 2 'grep -q "after the upgrade" /srv/shared/report.txt'

@@ -40,12 +40,12 @@ getent passwd lockstep >/dev/null || useradd --system --gid lockstep --no-create
 %posttrans
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
-  systemctl try-restart lockstep.service lockstep-hooks.service || true
+  systemctl try-restart lockstep.service lockstep-hooks.service lockstep-volumes.service || true
 fi
 
 %preun
 if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
-  systemctl disable --now lockstep-hooks.service lockstep.service || true
+  systemctl disable --now lockstep-volumes.service lockstep-hooks.service lockstep.service || true
 fi
 
 %files
@@ -53,6 +53,7 @@ fi
 /usr/lib/lockstep
 /usr/lib/systemd/system/lockstep.service
 /usr/lib/systemd/system/lockstep-hooks.service
+/usr/lib/systemd/system/lockstep-volumes.service
 /usr/share/bash-completion/completions/lockstep
 /usr/share/zsh/site-functions/_lockstep
 /usr/share/fish/vendor_completions.d/lockstep.fish
