@@ -281,18 +281,20 @@ minority() {
 lost_machine() {
   keep web3 logs app
   soon "the container is named" 'container app on web3' uses web1 logs
-  disconnect web3
+  local pid
+  pid=$(docker web3 inspect --format '{{.State.Pid}}' app)
+  stop web3 node KILL
   docker web3 exec app sh -c 'echo unsent >/data/a'
-  kill_machine web3
+  stop web3 volumes KILL
+  stop web3 engine KILL
+  on web3 sh -c "kill -KILL $pid"
   check "a container starts without the killed machine" '' once web1 logs 'ls; echo other >b'
   check "that machine's container still counts" "${line}container app on web3$line" fails docker web1 volume rm logs
-  # A boot empties /run.
-  rm -rf -- "${machines:?}/web3/changes/run"
-  start_machine web3
-  on web3 sh -c 'printf "192.0.2.1%s web%s\n" 1 1 2 2 >>/etc/hosts'
+  # As a boot does.
+  on web3 rm -r /run/lockstep-volumes
   start_plugin web3
   start_engine web3
-  check "after the boot its engine finds the volume before the node runs" lockstep docker web3 volume inspect --format '{{.Driver}}' logs
+  check "its next engine finds the volume before the node runs" lockstep docker web3 volume inspect --format '{{.Driver}}' logs
   start_node web3
   soon "then its container no longer counts" '' uses web1 logs
   check "and its last file has arrived" 'unsent.other' once web2 logs 'cat a b'

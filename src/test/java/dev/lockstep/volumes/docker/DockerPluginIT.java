@@ -3,15 +3,8 @@ package dev.lockstep.volumes.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.api.ApiServer;
+import dev.lockstep.api.LoneNode;
 import dev.lockstep.cli.NodeApis;
-import dev.lockstep.cluster.Peers;
-import dev.lockstep.model.Address;
-import dev.lockstep.model.NodeId;
-import dev.lockstep.node.FatalErrors;
-import dev.lockstep.node.Node;
-import dev.lockstep.node.NodeConfig;
-import dev.lockstep.ports.FreePorts;
 import dev.lockstep.volumes.NodeApi;
 import dev.lockstep.volumes.VolumeName;
 import dev.lockstep.volumes.Volumes;
@@ -47,9 +40,7 @@ import tools.jackson.databind.JsonNode;
 final class DockerPluginIT {
     private static final String ON_DISK = "8:2 /pool\\040one/volumes/";
 
-    private static FatalErrors fatal;
-    private static Node node;
-    private static ApiServer server;
+    private static LoneNode node;
     private static NodeApi api;
     private static Path folder;
 
@@ -59,25 +50,14 @@ final class DockerPluginIT {
 
     @BeforeAll
     static void startNode(@TempDir Path home) throws Exception {
-        folder = home.toRealPath().resolve("shared");
-        NodeConfig config = new NodeConfig(
-                new NodeId("node1"),
-                folder,
-                home.resolve("state"),
-                Peers.parse("node1=127.0.0.1:" + FreePorts.next()),
-                new Address("127.0.0.1", 0));
-        fatal = new FatalErrors();
-        node = Node.start(config, line -> {}, fatal);
-        server = ApiServer.start(config.http(), null, node);
-        api = NodeApis.at(server.address());
-        await().until(node::isReady);
+        node = new LoneNode(home.toRealPath());
+        folder = node.folder();
+        api = NodeApis.at(node.address());
     }
 
     @AfterAll
     static void stopNode() throws IOException {
-        server.close();
         node.close();
-        fatal.close();
     }
 
     @BeforeEach
