@@ -70,7 +70,7 @@ install_lockstep() {
   cp -a "$root"/target/{lockstep.jar,*.options,lib} "$home/lib"
   cp -al "$machines/runtime" "$home"
   tar --create --directory "$systems/base" --wildcards usr/lib/x86_64-linux-gnu/libstdc++.so.6{,.0.30} | on "$1" tar --extract --directory /
-  on "$1" sh -ec 'ln -s /srv/.program/lockstep /usr/local/bin; mkdir -p /etc/lockstep /etc/docker
+  on "$1" sh -ec 'ln -s /srv/.program/lockstep /usr/bin; mkdir -p /etc/lockstep /etc/docker
     printf "192.0.2.1%s web%s\n" 1 1 2 2 3 3 >>/etc/hosts; umask 077; cat >/etc/lockstep/secret' <"$machines/secret"
 }
 
