@@ -203,7 +203,7 @@ composing() {
   check "and is removed again" '' compose web1 down --volumes
 }
 
-# Docker copies the image's directory into an empty volume. This one has 1,000 files and links.
+# Docker copies the image's directory into an empty volume. This one has about 1,500 files, and links.
 filling() {
   local listing='find . -printf "%p %y %m %s %l\n" | grep -v " d " | sort | cksum' expected
   expected=$(docker web1 run --rm --network none --workdir /usr/share "$image" sh -c "$listing")
@@ -216,13 +216,15 @@ filling() {
 restarting() {
   local refusal="${line}container app on web2$line"
   keep web2 state app --restart always
-  soon "the container is named" 'container app on web2' uses web1 state
+  keep web2 state brief
+  soon "the containers are named" 'container app on web2, container brief on web2' uses web1 state
 
   stop web2 volumes KILL
   check "a container writes while its plug-in is killed" '' docker web2 exec app sh -c 'echo one >/data/a'
   check "and the file is replicated" one once web1 state 'cat a'
+  check "another one is removed meanwhile" brief docker web2 rm --force brief
   start_plugin web2
-  soon "after the plug-in's start the volume is still in use" 'container app on web2' uses web1 state
+  soon "after the plug-in's start only the first one counts" 'container app on web2' uses web1 state
 
   stop web2 node KILL
   check "a container reads and writes while its node is killed" one docker web2 exec app sh -c 'cat /data/a; echo two >/data/b'

@@ -146,7 +146,7 @@ public final class DockerPlugin implements AutoCloseable {
                 isNodeSilent = false;
             }
         } catch (IOException silent) {
-            if (!isNodeSilent) {
+            if (!isNodeSilent && !Thread.currentThread().isInterrupted()) {
                 log.atWarn()
                         .addKeyValue("reason", silent.getMessage())
                         .log("the records of the volumes wait for the node");

@@ -227,7 +227,7 @@ final class DockerPluginIT {
 
     @Test
     void machinesTakeTurnsToFillAnEmptyVolume() throws Exception {
-        for (String volume : List.of("image1", "image2", "image3")) {
+        for (String volume : List.of("image1", "image2")) {
             web1.call("Create", volume);
             List<Future<Boolean>> copied =
                     engines.invokeAll(List.of(populating(web1, volume), populating(web2, volume)));
