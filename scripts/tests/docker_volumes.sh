@@ -158,6 +158,23 @@ moving() {
   removed web3 job
 }
 
+busy() {
+  keep web1 busy writer
+  docker web1 exec --detach writer sh -c 'cd /data; exec >log; while :; do i=$((i + 1)); echo $i; echo $i >file$i; sleep 0.1; done'
+  await "the writer has begun" docker web1 exec writer test -e /data/file20
+  check "a container starts while another machine writes without a pause" '20.20' once web2 busy 'cat file20; sed -n 20p log'
+  docker web1 rm --force writer >/dev/null
+
+  keep web2 busy holder
+  docker web2 exec --detach holder sh -c 'exec 3>>/data/file1; touch /opened; exec sleep infinity'
+  await "the file is open" docker web2 exec holder test -e /opened
+  once web1 busy 'echo changed >file1'
+  check "a start that waits in vain names the file" ".*waiting for the files of the volume busy: ${line}file1.*" fails once web2 busy true
+  docker web2 rm --force holder >/dev/null
+  check "it succeeds once the file is closed" changed once web2 busy 'cat file1'
+  removed web1 busy
+}
+
 removing() {
   local refusal="${line}container reader on web2$line"
   once web1 photos 'echo one >a.jpg'
@@ -335,7 +352,7 @@ for machine in "${all[@]}"; do
 done
 on_all set_up
 
-[ "$#" -gt 0 ] || set -- first_screen moving removing composing filling restarting minority lost_machine swarm
+[ "$#" -gt 0 ] || set -- first_screen moving busy removing composing filling restarting minority lost_machine swarm
 for part in "$@"; do
   echo "=== $part"
   "$part"

@@ -446,11 +446,11 @@ async function volumes() {
         write({ 'volumes/.records/cache.json': record('REMOVED') });
         sync();
         await page.getByRole('heading', { name: '2 volumes' }).waitFor();
-        assert.match((await lines('.versions li')).join('|'), /^cache deleted \w+ [\d:]+ by web1 lockstep volumes restore cache$/);
+        assert.match((await lines('.versions li')).join('|'), /^cache removed \w+ [\d:]+ by web1 lockstep volumes restore cache$/);
         await everywhere(page, 'day-volumes');
 
         await page.setViewportSize({ width: 1440, height: 900 });
-        for (const [from, to] of [[/^uploads$/, 'a.jpg'], [/^cache deleted/, /page\.html|cache/]]) {
+        for (const [from, to] of [[/^uploads$/, 'a.jpg'], [/^cache removed/, /page\.html|cache/]]) {
             await page.getByRole('link', { name: from }).click();
             await page.locator('main:not(.volumes)').getByRole('link', { name: to }).first().waitFor();
             await press(page, 'g v');

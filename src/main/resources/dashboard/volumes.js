@@ -1,6 +1,6 @@
 // The volumes of containers: how large is each, and who has it mounted?
 import { html, nothing } from './lit-html.js';
-import { count, link, many, moment, size } from './format.js';
+import { link, many, moment, size } from './format.js';
 import { command, ifAdministrator, name } from './parts.js';
 import { sentence } from './dialog.js';
 import { calmly, draw } from './state.js';
@@ -88,7 +88,7 @@ const use = ({ node, user }) =>
 const users = ({ state, uses }) =>
     uses.length
         ? html`<ol>${uses.map(use)}</ol>`
-        : html`<span class="soft">${state === 'REMOVING' ? 'nobody; it is being deleted' : 'nobody'}</span>`;
+        : html`<span class="soft">${state === 'REMOVING' ? 'nobody; it is being removed' : 'nobody'}</span>`;
 
 /** The node counts the files of a directory only if that is quick. */
 const totalOf = total =>
@@ -121,25 +121,25 @@ const table = live =>
         </tbody>
     </table>`;
 
-const deletedLine = ({ volume, file }) =>
+const removedLine = ({ volume, file }) =>
     html`<li>
         <a class="filename" data-row href=${link('history', `volumes/${volume}/`)}
-            >${name(volume)}<small>deleted ${moment(Date.parse(file.modified))} by ${file.node}</small></a
+            >${name(volume)}<small>removed ${moment(Date.parse(file.modified))} by ${file.node}</small></a
         >${ifAdministrator(command(`lockstep volumes restore ${volume}`))}
     </li>`;
 
-const deletedOnes = deleted =>
-    html`<h2 id="deleted-title">Deleted: ${count(deleted.length)}</h2>
-        <ol class="versions" aria-labelledby="deleted-title">
-            ${deleted.map(deletedLine)}
+const removedOnes = removed =>
+    html`<h2 id="removed-title">Removed</h2>
+        <ol class="versions" aria-labelledby="removed-title">
+            ${removed.map(removedLine)}
         </ol>`;
 
 export function view() {
     const live = volumes?.filter(one => one.state !== 'REMOVED') ?? [];
-    const deleted = volumes?.filter(one => one.state === 'REMOVED') ?? [];
+    const removed = volumes?.filter(one => one.state === 'REMOVED') ?? [];
     return html`<section>
         <header><h1>${!volumes ? 'Volumes' : live.length ? many(live.length, 'volume') : 'No volumes'}</h1></header>
         ${problem ? html`<p class="hint">${problem}</p>` : nothing} ${live.length ? table(live) : nothing}
-        ${deleted.length ? deletedOnes(deleted) : nothing}
+        ${removed.length ? removedOnes(removed) : nothing}
     </section>`;
 }
