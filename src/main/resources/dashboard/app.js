@@ -7,7 +7,7 @@ import { close, closeButton, drawDialog, open as openDialog, say } from './dialo
 import { calmly, draw, drawSoon, drawWith, mayChange, onChanges, start, state } from './state.js';
 import { acceptDrops, isUploading, uploads } from './upload.js';
 import { isBusy, progress } from './progress.js';
-import { list, search as searchFolder } from './folder.js';
+import { search as searchFolder } from './folder.js';
 import * as overview from './overview.js';
 import * as me from './me.js';
 
@@ -21,7 +21,6 @@ const TITLES = {
     nodes: 'Nodes',
 };
 let hasVolumes = false;
-/** The screens that this folder has, as `[id, title]`. */
 const offered = () => Object.entries(TITLES).filter(([id]) => id !== 'volumes' || hasVolumes);
 /** Those that were needed so far. */
 const screens = { overview };
@@ -91,7 +90,6 @@ function announce({ kind, tone, node, title }) {
 }
 
 let contact = state.contact;
-let isFirstContact = true;
 
 /** Whether the node answers again, so that what could not be read is read now. */
 function isBack() {
@@ -106,7 +104,7 @@ const findFolders = () =>
         .catch(() => {});
 
 const findVolumes = calmly(async () => {
-    const records = await list('volumes/.records', null, { limit: 1 }).catch(() => null);
+    const records = await get('v1/list/volumes/.records?limit=1&consistency=local').catch(() => null);
     hasVolumes ||= records?.entries.length > 0;
     if (hasVolumes) drawSoon();
 });
@@ -116,11 +114,6 @@ function paint() {
         if (isIncomplete && !isUploading()) location.reload();
         else go(true);
         findFolders();
-        findVolumes();
-    }
-    // Without a majority the request is another one, so the state of the cluster has to be known.
-    if (isFirstContact && state.cluster) {
-        isFirstContact = false;
         findVolumes();
     }
     const verdict = overview.verdict();
@@ -373,6 +366,7 @@ document.querySelector('.skip').addEventListener('click', event => {
 });
 start();
 findFolders();
+findVolumes();
 go();
 
 // The score moves once a second while it has marks.
