@@ -5,13 +5,16 @@
 #   start_machine NAME      on the one bridge, which has no way out; the first is 192.0.2.11, the next 192.0.2.12
 #   on NAME COMMAND...      runs it there, in /srv
 #   start_docker NAME       its engine, with the image debian:bookworm-slim
+#   kill_machine NAME       all its processes at once; start_machine boots it again, with its disk and its address
 #
-# $machines/NAME/srv is the machine's /srv. Everything ends, and is deleted, with the script.
+# $machines/NAME/srv is the machine's /srv, $machines/NAME/lib its /var/lib. Everything ends, and is deleted, with the script.
 
 systems=${root:?}/target/docker
+# A script may put more layers in front, as for an overlay's lowerdir.
+layers=$systems/machine
 # Nothing listens there, so an unknown name fails at once.
 gateway=192.0.2.1
-declare -A first_process=()
+declare -A first_process=() address_of=()
 
 # Prints the directory of this process's cgroup in each hierarchy. The machines stay below them, and so within their limits.
 own_cgroups() {
@@ -44,7 +47,8 @@ remove_machines() {
 # Runs the script again as the first process of new namespaces: when it ends, the kernel ends all that it has started.
 isolate() {
   if [ "$$" = 1 ]; then
-    ip link add switch up type bridge
+    # Without a hardware address of its own, a bridge borrows that of a port, and loses it with that machine.
+    ip link add switch up address 02:00:00:00:00:01 type bridge
     ip address add "$gateway/24" dev switch
     return
   fi
@@ -83,7 +87,7 @@ boot() {
   local controllers device
   mount -t overlay -o "lowerdir=$2,upperdir=changes,workdir=overlay" overlay root
   # An engine's overlays cannot be on an overlay.
-  mount --bind lib root/var/lib
+  mount --rbind lib root/var/lib
   mount --bind srv root/srv
   cd root || exit
   mount -t tmpfs -o mode=755 tmpfs dev
@@ -107,19 +111,31 @@ boot() {
 }
 
 start_machine() {
-  local home=$machines/$1 address=${gateway%.*}.$((11 + ${#first_process[@]}))
+  local home=$machines/$1 address=${address_of[$1]:-${gateway%.*}.$((11 + ${#address_of[@]}))}
+  address_of[$1]=$address
   mkdir -p "$home"/{changes/etc,lib,overlay,root,srv}
   echo "nameserver $gateway" >"$home/changes/etc/resolv.conf"
   printf '127.0.0.1 localhost\n%s %s\n' "$address" "$1" >"$home/changes/etc/hosts"
   (
     enter_cgroup "$1"
     cd "$home" || exit
-    exec unshare --cgroup --ipc --mount --net --uts --pid --fork bash -euc "$(declare -f boot); boot \"\$@\"" boot "$1" "$systems/machine"
+    exec unshare --cgroup --ipc --mount --net --uts --pid --fork bash -euc "$(declare -f boot); boot \"\$@\"" boot "$1" "$layers"
   ) &
   await "$1 has booted" test -e "$home/srv/.booted"
   first_process[$1]=$(pgrep --parent "$!")
   ip link add "$1" up master switch type veth peer eth0 netns "${first_process[$1]}"
-  on "$1" sh -ec "ip link set lo up; ip link set eth0 up; ip address add $address/24 dev eth0"
+  # After a reboot the others would send to its old hardware address, unless it announces the new one.
+  on "$1" sh -ec "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify
+    ip address add $address/24 dev eth0; ip link set lo up; ip link set eth0 up"
+}
+
+kill_machine() {
+  ip link delete "$1"
+  # When the first process ends, the kernel sends SIGKILL to all others.
+  kill "${first_process[$1]}"
+  await "$1 has ended" test ! -e "/proc/${first_process[$1]}"
+  unset "first_process[$1]"
+  rm "$machines/$1/srv/.booted"
 }
 
 on() (
