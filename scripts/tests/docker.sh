@@ -28,19 +28,6 @@ finish() {
 }
 trap finish EXIT
 
-# check WHAT PATTERN COMMAND...: the command has to succeed, and its output has to match as a whole.
-check() {
-  local output
-  if output=$("${@:3}" 2>&1) && [[ $output =~ ^$2$ ]]; then
-    printf '%3d s  ok    %s\n' "$SECONDS" "$1"
-  else
-    printf '%3d s  FAIL  %s\n%s\n' "$SECONDS" "$1" "$output"
-    exit 1
-  fi
-}
-
-fails() { ! "$@"; }
-
 # Runs the commands below a heading of the page.
 follow() {
   on host timeout 300 bash -exc "$(sed -n "/^#* $1\$/,/^#/s/^    //p" "$root/docs/containers.md")"

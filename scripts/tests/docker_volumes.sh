@@ -25,17 +25,6 @@ finish() {
 }
 trap finish EXIT
 
-# check WHAT PATTERN COMMAND...: the command has to succeed, and its output has to match as a whole.
-check() {
-  local output
-  if output=$("${@:3}" 2>&1) && [[ $output =~ ^$2$ ]]; then
-    printf '%3d s  ok    %s\n' "$SECONDS" "$1"
-  else
-    printf '%3d s  FAIL  %s\n%s\n' "$SECONDS" "$1" "$output"
-    exit 1
-  fi
-}
-
 prints() { [[ $("${@:2}" 2>&1) =~ ^$1$ ]]; }
 
 # The same as `check`, for something that follows by itself.
@@ -43,8 +32,6 @@ soon() {
   (await "$1" prints "${@:2}") >/dev/null 2>&1 || true
   check "$@"
 }
-
-fails() { ! "$@"; }
 
 on_all() {
   local machine started=()

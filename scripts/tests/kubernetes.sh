@@ -20,17 +20,7 @@ nodes=(node1 node2 node3)
 
 # --- judging ---
 
-# check WHAT PATTERN COMMAND...: the command has to succeed, and its output has to match as a whole.
-check() {
-  if output=$("${@:3}" 2>&1) && [[ $output =~ ^$2$ ]]; then
-    printf '%4d s  ok    %s\n' "$SECONDS" "$1"
-  else
-    printf '%4d s  FAIL  %s\n%s\n' "$SECONDS" "$1" "$output"
-    exit 1
-  fi
-}
-
-# soon WHAT PATTERN COMMAND...: the same, with tries for five minutes. A kubelet waits up to two between its own tries.
+# soon WHAT PATTERN COMMAND...: as `check`, with tries for five minutes. A kubelet waits up to two between its own tries.
 soon() {
   local limit=$((SECONDS + 300))
   until (check "$@") >"$machines/checked"; do
@@ -42,8 +32,6 @@ soon() {
 
 # Shows the output of the last check.
 tell() { echo "              $output"; }
-
-fails() { ! "$@"; }
 
 finish() {
   [[ $? -ne 0 && -e $machines/control/srv/kubeconfig ]] || return 0

@@ -68,6 +68,18 @@ isolate() {
   exit
 }
 
+# check WHAT PATTERN COMMAND...: the command has to succeed, and its $output has to match as a whole.
+check() {
+  if output=$("${@:3}" 2>&1) && [[ $output =~ ^$2$ ]]; then
+    printf '%4d s  ok    %s\n' "$SECONDS" "$1"
+  else
+    printf '%4d s  FAIL  %s\n%s\n' "$SECONDS" "$1" "$output"
+    exit 1
+  fi
+}
+
+fails() { ! "$@"; }
+
 # await WHAT COMMAND...
 await() {
   local what=$1 limit=$((SECONDS + 180))
