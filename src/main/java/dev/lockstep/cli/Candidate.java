@@ -69,9 +69,15 @@ record Candidate(
     /// The node that a file configures.
     static Candidate configured(Path config) throws IOException {
         try {
-            Candidate one = NodeOptions.candidate(config);
+            NodeOptions options = NodeOptions.ofFile(config);
+            Path state = options.home().state();
+            Path announced = state.resolve("api");
+            boolean isService = config.equals(ConfigFile.OF_MACHINE) && Files.exists(ApiSocket.OF_SERVICE);
+            Path socket = isService ? ApiSocket.OF_SERVICE : ApiSocket.in(state);
             Path folder = Folders.isOneOfSeveral(config) ? Folders.name(config) : null;
-            return new Candidate(one.address(), one.state(), one.socket(), false, folder);
+            return Files.isReadable(announced)
+                    ? new Candidate(Address.parse(Files.readString(announced).strip()), state, socket, false, folder)
+                    : new Candidate(options.http(), null, socket, false, folder);
         } catch (InvalidConfiguration refused) {
             throw new IOException(refused.getMessage(), refused);
         }

@@ -18,7 +18,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!SHELLS.contains(shell)) {
-            NodeRun.tell("the shell is one of " + String.join(", ", SHELLS) + ", not '" + shell + "'");
+            LogFormat.tell("the shell is one of " + String.join(", ", SHELLS) + ", not '" + shell + "'");
             return ExitCode.WRONG_USAGE;
         }
         System.out.print(Texts.read("completion/" + shell));

@@ -36,7 +36,7 @@ final class ConfigCommand {
                 }
                 return ExitCode.OK;
             } catch (InvalidConfiguration mistake) {
-                NodeRun.tell(String.valueOf(mistake.getMessage()));
+                LogFormat.tell(String.valueOf(mistake.getMessage()));
                 return ExitCode.FAILED;
             }
         }

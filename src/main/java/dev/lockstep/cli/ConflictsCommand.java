@@ -78,7 +78,7 @@ final class ConflictsCommand implements Callable<Integer> {
         @Override
         public Integer call() throws InterruptedException {
             if (!CHOICES.contains(keep)) {
-                NodeRun.tell("--keep is one of " + String.join(", ", CHOICES));
+                LogFormat.tell("--keep is one of " + String.join(", ", CHOICES));
                 return ExitCode.WRONG_USAGE;
             }
             return api.run(this::settle);
@@ -101,7 +101,7 @@ final class ConflictsCommand implements Callable<Integer> {
                 open = refusals.size() == open.size() ? List.of() : chosen(top, client);
             }
             System.out.println(settled + (settled == 1 ? " conflict is" : " conflicts are") + " settled");
-            refusals.forEach(NodeRun::tell);
+            refusals.forEach(LogFormat::tell);
             return refusals.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         }
 

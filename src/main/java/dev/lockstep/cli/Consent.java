@@ -13,7 +13,7 @@ final class Consent {
         // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
-            NodeRun.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
+            LogFormat.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
             return false;
         }
         String answer = terminal.get().readLine("%s [y/N] ", question);

@@ -71,7 +71,7 @@ final class DashboardCommand implements Callable<Integer> {
             System.out.println(address(links.getFirst(), links));
             links.stream()
                     .skip(1)
-                    .forEach(link -> NodeRun.tell(
+                    .forEach(link -> LogFormat.tell(
                             link.secret().isEmpty()
                                     ? link.folder()
                                             + " has no https address, so other machines cannot open its page; see docs/folders.md"
@@ -96,7 +96,7 @@ final class DashboardCommand implements Callable<Integer> {
             if (isForAll) {
                 throw refused;
             }
-            NodeRun.tell(String.valueOf(refused.getMessage()));
+            LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
         // The first folder's link does not wait for the status of a busy node.

@@ -87,7 +87,7 @@ final class FoldersCommand implements Callable<Integer> {
         abstract int give(Path file) throws IOException, InterruptedException;
 
         int unknown() {
-            NodeRun.tell(folder + " is no folder of this server; `lockstep folders` lists them");
+            LogFormat.tell(folder + " is no folder of this server; `lockstep folders` lists them");
             return ExitCode.WRONG_USAGE;
         }
 
@@ -199,7 +199,7 @@ final class FoldersCommand implements Callable<Integer> {
                     // The service ends when its last folder is stopped.
                     var _ = InstalledService.run("systemctl", "start", "--no-block", "lockstep");
                 } else if (System.nanoTime() - begun > UNSUPERVISED_MAX.toNanos()) {
-                    NodeRun.tell(folder + " may run again, but no process starts it: run `lockstep node`");
+                    LogFormat.tell(folder + " may run again, but no process starts it: run `lockstep node`");
                     return ExitCode.UNREACHABLE;
                 }
                 if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {

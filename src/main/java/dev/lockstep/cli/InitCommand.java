@@ -42,7 +42,7 @@ final class InitCommand implements Callable<Integer> {
                 options.requireStartable(config);
                 options.keep(config, founding::found);
             }
-            NodeRun.tell((isNew ? "made the folder " + config.folder() + "; " : "")
+            LogFormat.tell((isNew ? "made the folder " + config.folder() + "; " : "")
                     + "a cluster of one: let others in by `lockstep invite`; settings are in " + options.file());
             if (!isOnlySetUp) {
                 start(config, founding);
@@ -51,7 +51,7 @@ final class InitCommand implements Callable<Integer> {
         } catch (InterruptedException stopped) {
             return ExitCode.OK;
         } catch (StartRefused | IOException refused) {
-            NodeRun.tell(String.valueOf(refused.getMessage()));
+            LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
     }

@@ -31,6 +31,11 @@ final class InstalledService {
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
     private static final Path INSTALLED = Path.of("/usr/lib/systemd/system", UNIT);
 
+    @FunctionalInterface
+    interface Probe {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
     private InstalledService() {}
 
     /// Whether the service is installed and this user may start it.
@@ -109,16 +114,17 @@ final class InstalledService {
 
     /// Starts the node now and at every boot. Returns when its API answers.
     ///
+    /// @param answers asks the node's API once
     /// @throws IOException if it cannot start; the message has the reason
-    static void start(NodeConfig config) throws IOException, InterruptedException {
+    static void start(NodeConfig config, Probe answers) throws IOException, InterruptedException {
         own(config);
-        NodeRun.tell("starting the service; its log: journalctl -u lockstep");
+        LogFormat.tell("starting the service; its log: journalctl -u lockstep");
         try {
             run("systemctl", "enable", UNIT);
             // It reads the configuration files when it starts.
             run("systemctl", "restart", UNIT);
             if (!Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
-                awaitAnswer(config);
+                awaitAnswer(config, answers);
             }
         } catch (IOException failed) {
             throw new IOException(
@@ -127,8 +133,8 @@ final class InstalledService {
     }
 
     /// The service counts as started once any of its nodes runs.
-    private static void awaitAnswer(NodeConfig config) throws IOException, InterruptedException {
-        while (!ApiClient.at(config.http()).answers()) {
+    private static void awaitAnswer(NodeConfig config, Probe answers) throws IOException, InterruptedException {
+        while (!answers.holds()) {
             Optional<String> reason = LastWords.of(config.state());
             if (reason.isPresent()) {
                 throw new IOException(reason.get());

@@ -42,7 +42,7 @@ enum Jvm {
         if (more != null && !more.isBlank()) {
             command.addAll(List.of(more.trim().split("\\s+")));
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Lockstep.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.lockstep.cli.Lockstep"));
         return command;
     }
 

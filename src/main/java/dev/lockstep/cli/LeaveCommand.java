@@ -35,12 +35,12 @@ final class LeaveCommand implements Callable<Integer> {
             boolean isMeant = api.folder() == null
                     || Folders.containing(api.folder(), file).isPresent();
             if (isMeant && LastWords.isOfRemoval(config.state())) {
-                NodeRun.tell(SetUpAgain.UNCHANGED + config.node() + " is no member");
+                LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is no member");
                 return ExitCode.OK;
             }
             return api.run(client -> leave(client, config, file));
         } catch (InvalidConfiguration unknown) {
-            NodeRun.tell(String.valueOf(unknown.getMessage()));
+            LogFormat.tell(String.valueOf(unknown.getMessage()));
             return ExitCode.FAILED;
         }
     }

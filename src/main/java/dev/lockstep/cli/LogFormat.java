@@ -8,6 +8,8 @@ final class LogFormat {
     static final String TEXT = "text";
     static final String JSON = "json";
     static final String PREFIX = "lockstep: ";
+    /// Begins the only line of a command that had nothing to do. Scripts look for it.
+    static final String UNCHANGED = "nothing changed: ";
     /// Used by `logback.xml`.
     private static final String PROPERTY = "lockstep.log.format";
 
@@ -29,7 +31,7 @@ final class LogFormat {
     /// Prints a line for the user who started the program. With the JSON format, the line is a log record.
     static void tell(String line) {
         if (System.getProperty(PROPERTY, TEXT).equals(JSON)) {
-            LoggerFactory.getLogger(Lockstep.class).info(line);
+            LoggerFactory.getLogger("dev.lockstep.cli.Lockstep").info(line);
         } else {
             System.err.println(PREFIX + line);
         }

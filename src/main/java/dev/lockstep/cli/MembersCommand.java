@@ -134,7 +134,7 @@ final class MembersCommand implements Callable<Integer> {
         ApiClient.Answer answer = client.post("/v1/members/remove", new Orders.Dismiss(node, isForced), CHANGE_TIMEOUT);
         if (answer.statusCode() == HttpURLConnection.HTTP_OK
                 && Boolean.FALSE.equals(answer.as(Responses.Done.class).changed())) {
-            NodeRun.tell(SetUpAgain.UNCHANGED + node + " was removed before");
+            LogFormat.tell(LogFormat.UNCHANGED + node + " was removed before");
             return ExitCode.OK;
         }
         return ApiOptions.print(answer, node + REMOVED);

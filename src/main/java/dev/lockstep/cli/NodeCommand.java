@@ -54,7 +54,7 @@ final class NodeCommand implements Callable<Integer> {
         } catch (IOException ended) {
             // A read error counts as the end of the input.
         }
-        NodeRun.tell("standard input has ended: stopping");
+        LogFormat.tell("standard input has ended: stopping");
         running.interrupt();
     }
 }

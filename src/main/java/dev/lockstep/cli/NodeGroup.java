@@ -65,7 +65,7 @@ final class NodeGroup {
         }
         orders.put(file, order);
         if (FolderSwitch.isOff(order)) {
-            NodeRun.tell(Folders.name(file) + " is not replicated: " + new FolderSwitch(file).wayOut());
+            LogFormat.tell(Folders.name(file) + " is not replicated: " + new FolderSwitch(file).wayOut());
             if (runner != null) {
                 runner.stop();
             }
@@ -136,7 +136,7 @@ final class NodeGroup {
                     String line =
                             Objects.requireNonNullElse(folder, file) + " is not replicated: " + refused.getMessage();
                     if (!line.equals(told)) {
-                        NodeRun.tell(line);
+                        LogFormat.tell(line);
                     }
                     if (ExitCode.of(refused) == ExitCode.NEEDS_SOMEBODY) {
                         return ExitCode.NEEDS_SOMEBODY;
@@ -171,7 +171,7 @@ final class NodeGroup {
                 Throwable cause = removal.get();
                 if (cause != null) {
                     LastWords.keep(config.state(), cause);
-                    NodeRun.tell(config.folder() + " is not replicated any more: " + cause.getMessage());
+                    LogFormat.tell(config.folder() + " is not replicated any more: " + cause.getMessage());
                     return ExitCode.NEEDS_SOMEBODY;
                 }
             }

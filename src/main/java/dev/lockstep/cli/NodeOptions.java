@@ -9,7 +9,6 @@ import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.Tuning;
-import dev.lockstep.state.ApiSocket;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.NodeHome;
@@ -202,8 +201,7 @@ final class NodeOptions {
     }
 
     private NodeConfig withOwners(NodeConfig node) throws InvalidConfiguration {
-        return node.askingForOwnerNumbers(
-                settings.get(ConfigFile.OWNERS, OwnersCommand.NAMES, OwnersCommand::isNumbers));
+        return node.askingForOwnerNumbers(settings.get(ConfigFile.OWNERS, OwnerKinds.NAMES, OwnerKinds::isNumbers));
     }
 
     /// @return null if other machines may not use the API
@@ -371,24 +369,18 @@ final class NodeOptions {
         return new ConfigFile(file(), values);
     }
 
-    /// The node that a file configures.
-    static Candidate candidate(Path config) throws InvalidConfiguration, IOException {
+    /// The settings of a file alone, without options and environment.
+    static NodeOptions ofFile(Path config) throws InvalidConfiguration {
         NodeOptions options = new NodeOptions();
         options.settings.add(ConfigFile.read(config));
-        Path state = options.home().state();
-        Path announced = state.resolve("api");
-        boolean isService = config.equals(ConfigFile.OF_MACHINE) && Files.exists(ApiSocket.OF_SERVICE);
-        Path socket = isService ? ApiSocket.OF_SERVICE : ApiSocket.in(state);
-        return Files.isReadable(announced)
-                ? new Candidate(Address.parse(Files.readString(announced).strip()), state, socket, false)
-                : new Candidate(options.http(), null, socket, false);
+        return options;
     }
 
-    private Address http() throws InvalidConfiguration {
+    Address http() throws InvalidConfiguration {
         return settings.address(ConfigFile.HTTP, USUAL_HTTP);
     }
 
-    private NodeHome home() throws InvalidConfiguration {
+    NodeHome home() throws InvalidConfiguration {
         Path path = settings.path(ConfigFile.FOLDER);
         if (path == null) {
             throw new InvalidConfiguration(

@@ -36,8 +36,9 @@ final class NodeRun {
         FolderSwitch wanted = new FolderSwitch(options.file());
         wanted.release();
         if (InstalledService.runs(options.file())) {
-            InstalledService.start(config);
-            tell(config.node() + " runs as a service: folder " + config.folder() + ", peers on " + config.address());
+            InstalledService.start(config, () -> ApiClient.at(config.http()).answers());
+            LogFormat.tell(
+                    config.node() + " runs as a service: folder " + config.folder() + ", peers on " + config.address());
             companion.accompany(ApiClient.at(config.http()));
         } else {
             try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
@@ -83,7 +84,7 @@ final class NodeRun {
                 }
             }
             boolean _ = Thread.interrupted();
-            tell(config.node() + " starts again with its new key");
+            LogFormat.tell(config.node() + " starts again with its new key");
             beside = _ -> {};
         }
     }
@@ -118,7 +119,7 @@ final class NodeRun {
         });
         Runtime.getRuntime().addShutdownHook(hook);
         LastWords.remove(config.state());
-        try (Node node = Node.start(config, NodeRun::tell, failed);
+        try (Node node = Node.start(config, LogFormat::tell, failed);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board);
                 Periodic resting =
                         Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
@@ -126,10 +127,11 @@ final class NodeRun {
                 resting.start();
             }
             node.announceApi(api.address());
-            tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state() + ", peers on "
-                    + node.address() + ", API on http://" + api.address());
+            LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
+                    + ", peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
-                tell("bound to this machine alone: nodes do not prove who they are, and the API needs no credential");
+                LogFormat.tell(
+                        "bound to this machine alone: nodes do not prove who they are, and the API needs no credential");
             }
             ServiceReport report = new ServiceReport(node, board);
             report.ready();
@@ -166,10 +168,6 @@ final class NodeRun {
         }
     }
 
-    static void tell(String line) {
-        LogFormat.tell(line);
-    }
-
     /// The node can no longer guarantee its data, so the process ends at once, with one line: a second
     /// thread that fails meanwhile waits here for that.
     static synchronized void fail(NodeConfig config, Throwable cause) {
@@ -182,10 +180,10 @@ final class NodeRun {
     ///
     /// @return the exit status
     static int ended(Throwable cause, String line) {
-        tell(line);
+        LogFormat.tell(line);
         int code = ExitCode.of(cause);
         if (code == ExitCode.NEEDS_SOMEBODY && InstalledService.isThisProcess()) {
-            tell(InstalledService.ENDED + "; once this is mended: " + InstalledService.START);
+            LogFormat.tell(InstalledService.ENDED + "; once this is mended: " + InstalledService.START);
         }
         return code;
     }

@@ -16,8 +16,6 @@ import picocli.CommandLine.Parameters;
         name = "owners",
         description = "Show whether the cluster replicates owners by name or by number, or switch to numbers for good.")
 final class OwnersCommand implements Callable<Integer> {
-    static final String NAMES = "names";
-    private static final String NUMBERS = "numbers";
     private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
 
@@ -36,18 +34,10 @@ final class OwnersCommand implements Callable<Integer> {
                     "With numbers: give older files everywhere the owners and bits that they have on this server.")
     private boolean isConverting;
 
-    /// @throws IllegalArgumentException if the text is neither of the two kinds
-    static boolean isNumbers(String kind) {
-        if (!kind.equals(NAMES) && !kind.equals(NUMBERS)) {
-            throw new IllegalArgumentException("owners are " + NAMES + " or " + NUMBERS + ", not " + kind);
-        }
-        return kind.equals(NUMBERS);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         return ApiOptions.guarded(() -> {
-            boolean isNumbers = !kind.isEmpty() && isNumbers(kind);
+            boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
             if (isConverting && !isNumbers) {
                 throw new IllegalArgumentException("--convert needs numbers: lockstep owners numbers --convert");
             }

@@ -75,14 +75,14 @@ final class PlaceCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (given == null || (isOurs && isTheirs)) {
-            NodeRun.tell(
+            LogFormat.tell(
                     given == null
                             ? "name the directory; `lockstep place` lists them"
                             : "only one side can win: choose --ours or --theirs");
             return ExitCode.WRONG_USAGE;
         }
         if (!InstalledService.isRoot()) {
-            NodeRun.tell("only root can mount: sudo lockstep place " + given);
+            LogFormat.tell("only root can mount: sudo lockstep place " + given);
             return ExitCode.FAILED;
         }
         Path real = Folders.real(given);
@@ -105,7 +105,7 @@ final class PlaceCommand implements Callable<Integer> {
             try {
                 PlaceOffers.of(folder.connect()).tell();
             } catch (IOException | IllegalArgumentException unknown) {
-                NodeRun.tell("the places of other servers are not known: " + unknown.getMessage());
+                LogFormat.tell("the places of other servers are not known: " + unknown.getMessage());
             }
         }
     }
@@ -363,7 +363,7 @@ final class PlaceCommand implements Callable<Integer> {
         System.out.println(real + " is no longer replicated; " + mount.point() + " has a copy"
                 + (node == null ? "" : ", which is"));
         if (node == null) {
-            NodeRun.tell("no node of " + mount.folder() + " answers; if it runs again, it leaves " + mount.point()
+            LogFormat.tell("no node of " + mount.folder() + " answers; if it runs again, it leaves " + mount.point()
                     + " alone until `lockstep resume --deletions`, which deletes the files that the copy lacks");
         }
     }

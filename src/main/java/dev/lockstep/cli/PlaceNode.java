@@ -65,8 +65,9 @@ final class PlaceNode {
         if (missing.isEmpty()) {
             return;
         }
-        NodeRun.tell("this server has no copy of " + missing.size() + " of the cluster's entries. Unless they are new,"
-                + " this command deletes them on all servers; files stay in the history:");
+        LogFormat.tell(
+                "this server has no copy of " + missing.size() + " of the cluster's entries. Unless they are new,"
+                        + " this command deletes them on all servers; files stay in the history:");
         missing.stream().limit(NAMED_MAX).forEach(path -> System.err.println("  " + path));
         if (missing.size() > NAMED_MAX) {
             System.err.println("  and " + (missing.size() - NAMED_MAX) + " more");
@@ -88,7 +89,7 @@ final class PlaceNode {
         while (client.status().toPlace() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {
             Thread.sleep(ASK_AGAIN);
         }
-        settle().unsettled().forEach(line -> NodeRun.tell("not settled: " + line));
+        settle().unsettled().forEach(line -> LogFormat.tell("not settled: " + line));
     }
 
     private static String name(Places.Mount place) {

@@ -40,7 +40,7 @@ final class PlaceOffers {
             }
             offers.tellOffers();
         } catch (IOException unknown) {
-            NodeRun.tell("`lockstep place` lists the places of other servers, which are not known yet: "
+            LogFormat.tell("`lockstep place` lists the places of other servers, which are not known yet: "
                     + unknown.getMessage());
         }
     }
@@ -62,13 +62,13 @@ final class PlaceOffers {
     void tell() {
         tellOffers();
         if (!unheard().isEmpty()) {
-            NodeRun.tell("no answer from " + String.join(", ", unheard()) + ", which may have further places in "
+            LogFormat.tell("no answer from " + String.join(", ", unheard()) + ", which may have further places in "
                     + ShellWord.of(cluster.folder()));
         }
     }
 
     private void tellOffers() {
-        all().forEach(offer -> NodeRun.tell(offer.fact() + "; to have it here, too: " + offer.command()));
+        all().forEach(offer -> LogFormat.tell(offer.fact() + "; to have it here, too: " + offer.command()));
     }
 
     /// Empty for an ordinary user, and from an older build.

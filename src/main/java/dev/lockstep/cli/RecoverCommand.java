@@ -32,7 +32,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (!isAgreed) {
-            NodeRun.tell("this gives up all other members for good, and what only they have; if they are lost: --yes");
+            LogFormat.tell(
+                    "this gives up all other members for good, and what only they have; if they are lost: --yes");
             return ExitCode.WRONG_USAGE;
         }
         try {
@@ -48,13 +49,13 @@ final class RecoverCommand implements Callable<Integer> {
                             ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
                             : " as usual")
                     + "; then let new servers in: lockstep invite");
-            NodeRun.tell("once it runs, lockstep status names the files whose bytes only the others had");
+            LogFormat.tell("once it runs, lockstep status names the files whose bytes only the others had");
             return ExitCode.OK;
         } catch (StateDirectory.InUse running) {
-            NodeRun.tell(running.fact() + ": stop that node first: " + InstalledService.howToStop(options.file()));
+            LogFormat.tell(running.fact() + ": stop that node first: " + InstalledService.howToStop(options.file()));
             return ExitCode.FAILED;
         } catch (StartRefused | IOException refused) {
-            NodeRun.tell(String.valueOf(refused.getMessage()));
+            LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
     }

@@ -40,12 +40,12 @@ final class ReloadCommand implements Callable<Integer> {
 
     private static int tell(Tuning.Reloaded reloaded, String name) {
         if (!reloaded.applied().isEmpty()) {
-            NodeRun.tell("these settings" + name + " apply now: " + String.join(", ", reloaded.applied()));
+            LogFormat.tell("these settings" + name + " apply now: " + String.join(", ", reloaded.applied()));
         }
         if (!reloaded.needRestart().isEmpty()) {
-            NodeRun.tell("these settings" + name + " need a restart: " + String.join(", ", reloaded.needRestart()));
+            LogFormat.tell("these settings" + name + " need a restart: " + String.join(", ", reloaded.needRestart()));
         } else if (reloaded.applied().isEmpty()) {
-            NodeRun.tell(SetUpAgain.UNCHANGED + "the settings" + name + " are as before");
+            LogFormat.tell(LogFormat.UNCHANGED + "the settings" + name + " are as before");
         }
         return ExitCode.OK;
     }

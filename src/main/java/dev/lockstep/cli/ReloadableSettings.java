@@ -69,7 +69,7 @@ final class ReloadableSettings implements Tuning {
             try {
                 limit(RateOptions.limits(reading.read()));
             } catch (InvalidConfiguration mistake) {
-                NodeRun.tell(mistake.getMessage() + "; the rates stay as they were");
+                LogFormat.tell(mistake.getMessage() + "; the rates stay as they were");
             }
         }
         return rates;
@@ -77,7 +77,7 @@ final class ReloadableSettings implements Tuning {
 
     private synchronized void limit(RateLimits read) {
         if (!read.equals(rates)) {
-            NodeRun.tell("the rates have changed: " + RateOptions.text(read));
+            LogFormat.tell("the rates have changed: " + RateOptions.text(read));
         }
         rates = read;
     }

@@ -33,8 +33,9 @@ final class RenewKeyCommand implements Callable<Integer> {
             long beganNanos = System.nanoTime();
             while (!hasJoined(client, store)) {
                 if (Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= timeoutSeconds) {
-                    NodeRun.tell("the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
-                            + " with the renewal by itself, and its log says what it waits for");
+                    LogFormat.tell(
+                            "the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
+                                    + " with the renewal by itself, and its log says what it waits for");
                     return ExitCode.NOT_IN_TIME;
                 }
                 Thread.sleep(ASK_AGAIN);

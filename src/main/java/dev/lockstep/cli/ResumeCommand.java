@@ -27,7 +27,7 @@ final class ResumeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (isDeletions == isRestore) {
-            NodeRun.tell("say what becomes of the missing files: either --restore or --deletions");
+            LogFormat.tell("say what becomes of the missing files: either --restore or --deletions");
             return ExitCode.WRONG_USAGE;
         }
         return api.runOnAll(nodes -> {
@@ -38,7 +38,7 @@ final class ResumeCommand implements Callable<Integer> {
             }
             for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
                 if (other.halted()) {
-                    NodeRun.tell("nothing is halted here: type this command on " + other.node());
+                    LogFormat.tell("nothing is halted here: type this command on " + other.node());
                     return ExitCode.FAILED;
                 }
             }

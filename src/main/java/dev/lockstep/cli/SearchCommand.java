@@ -49,7 +49,7 @@ final class SearchCommand implements Callable<Integer> {
             List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
             System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
             if (found.isEmpty() || found.size() > limit) {
-                NodeRun.tell(
+                LogFormat.tell(
                         found.isEmpty()
                                 ? "no name in the folder has this in it, not even of a deleted file"
                                 : "there are more: add a word, or raise -n");

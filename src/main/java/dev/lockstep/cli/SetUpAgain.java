@@ -8,9 +8,6 @@ import java.io.IOException;
 
 /// Makes `init`, `join` and `up` idempotent: on a member they keep the given settings and see to it that the node runs.
 record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
-    /// Begins the only line of a command that had nothing to do. Scripts look for it.
-    static final String UNCHANGED = "nothing changed: ";
-
     /// @param isOnlySetUp whether to start and restart nothing
     void run(boolean isOnlySetUp) throws StartRefused, IOException, InterruptedException {
         identity.requireOf(config.home());
@@ -21,13 +18,13 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
         String changed = "changed the settings in " + options.file();
         boolean isStale = isChanged && (isOnlySetUp || !isRunning || !reload());
         if (!isOnlySetUp && (!isRunning || (isStale && InstalledService.runs(options.file())))) {
-            NodeRun.tell((isChanged ? changed + "; " : "") + member + ", and is started");
+            LogFormat.tell((isChanged ? changed + "; " : "") + member + ", and is started");
             NodeRun.asInstalled(options, config, _ -> {});
         } else if (isChanged) {
-            NodeRun.tell(
+            LogFormat.tell(
                     changed + (isStale ? "; they take effect when the node is started again" : "; they apply now"));
         } else {
-            NodeRun.tell(UNCHANGED + member + (isRunning ? ", and runs" : ""));
+            LogFormat.tell(LogFormat.UNCHANGED + member + (isRunning ? ", and runs" : ""));
         }
     }
 

@@ -25,7 +25,7 @@ final class TransferLeaderCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (isUnpinned ? isPinned || !node.isEmpty() : node.isEmpty()) {
-            NodeRun.tell("name the NODE that is to lead, or give --unpin alone");
+            LogFormat.tell("name the NODE that is to lead, or give --unpin alone");
             return ExitCode.WRONG_USAGE;
         }
         if (isUnpinned) {

@@ -70,7 +70,7 @@ final class UpCommand implements Callable<Integer> {
         } catch (InterruptedException stopped) {
             return ExitCode.OK;
         } catch (TimeoutException late) {
-            NodeRun.tell("no member after " + timeoutSeconds + " s; the same command goes on from here");
+            LogFormat.tell("no member after " + timeoutSeconds + " s; the same command goes on from here");
             return ExitCode.NOT_IN_TIME;
         } catch (StartRefused | IOException refused) {
             return NodeRun.ended(refused, String.valueOf(refused.getMessage()));
@@ -88,7 +88,7 @@ final class UpCommand implements Callable<Integer> {
             }
             // If the process is killed before this, the next `up` finds the state and writes the settings.
             boolean _ = options.toKeep(config).write();
-            NodeRun.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
+            LogFormat.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
                     + "; settings are in " + options.file());
         }
     }
@@ -126,7 +126,7 @@ final class UpCommand implements Callable<Integer> {
     private void pause(String reason, Duration time) throws InterruptedException, TimeoutException {
         if (!reason.equals(lastTold)) {
             lastTold = reason;
-            NodeRun.tell(reason);
+            LogFormat.tell(reason);
         }
         if (timeoutSeconds > 0
                 && Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= timeoutSeconds) {

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 final class ConfirmedEntries {
-    static final String LOG_END = RatisConsensus.PREFIX + "end";
-    static final String LOG_ENDS = RatisConsensus.PREFIX + "ends";
+    static final String LOG_END = PeerPort.LOG_CALLS + "end";
+    static final String LOG_ENDS = PeerPort.LOG_CALLS + "ends";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(ConfirmedEntries.class);
 

@@ -19,7 +19,7 @@ import java.util.function.Function;
 /// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
 /// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
 final class OwnProposals {
-    static final String PROPOSE = RatisConsensus.PREFIX + "offer";
+    static final String PROPOSE = PeerPort.LOG_CALLS + "offer";
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
     /// A node that stops leading may never answer.

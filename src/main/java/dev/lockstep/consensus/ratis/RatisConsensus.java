@@ -67,12 +67,11 @@ import org.slf4j.LoggerFactory;
 /// The ordered log, implemented with Apache Ratis.
 public final class RatisConsensus implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RatisConsensus.class);
-    static final String PREFIX = "raft.";
 
-    private static final String READ = PREFIX + "read";
-    private static final String TERM = PREFIX + "term";
-    private static final String MEMBERS = PREFIX + "members";
-    private static final String TRANSFER = PREFIX + "transfer";
+    private static final String READ = PeerPort.LOG_CALLS + "read";
+    private static final String TERM = PeerPort.LOG_CALLS + "term";
+    private static final String MEMBERS = PeerPort.LOG_CALLS + "members";
+    private static final String TRANSFER = PeerPort.LOG_CALLS + "transfer";
     private static final int PROPOSALS_MAX = 512;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
@@ -206,7 +205,7 @@ public final class RatisConsensus implements Consensus {
         RatisConsensus consensus =
                 new RatisConsensus(config, port, server, machine, groupId, senders, confirmed, isOlder);
         machine.replays(ReplayedSegments.of(consensus.division.getRaftLog(), lastClosedIndex));
-        port.serve(PREFIX, (caller, method, request) -> consensus.serve(method, request));
+        port.serve(PeerPort.LOG_CALLS, (caller, method, request) -> consensus.serve(method, request));
         return consensus;
     }
 

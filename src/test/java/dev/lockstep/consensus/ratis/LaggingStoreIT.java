@@ -48,7 +48,7 @@ final class LaggingStoreIT {
             }
             cluster.stop(leader);
             RatisConsensus log = (RatisConsensus) cluster.log(next);
-            cluster.port(next).serve(RatisConsensus.PREFIX, (_, method, request) -> {
+            cluster.port(next).serve(PeerPort.LOG_CALLS, (_, method, request) -> {
                 if (method.equals(ConfirmedEntries.LOG_END)) {
                     cluster.await(
                             "the node has all",

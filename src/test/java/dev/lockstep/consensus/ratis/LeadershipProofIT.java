@@ -80,13 +80,13 @@ final class LeadershipProofIT {
         Bytes later = Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(0, Long.MAX_VALUE).array());
         for (Member follower : followers()) {
-            cluster.port(follower).serve(RatisConsensus.PREFIX, (caller, method, request) -> later);
+            cluster.port(follower).serve(PeerPort.LOG_CALLS, (caller, method, request) -> later);
         }
         assertThat(isRefused(read())).isTrue();
     }
 
     private void confirmsNothing(Member follower) {
-        cluster.port(follower).serve(RatisConsensus.PREFIX, (caller, method, request) -> {
+        cluster.port(follower).serve(PeerPort.LOG_CALLS, (caller, method, request) -> {
             throw new IOException("cut off");
         });
     }
