@@ -2,8 +2,6 @@ package dev.lockstep.api;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.history.Changes;
-import dev.lockstep.history.Changes.Answer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -13,6 +11,8 @@ import dev.lockstep.model.Escaped;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.ChangeFilter;
 import dev.lockstep.node.Node;
+import dev.lockstep.query.Changes;
+import dev.lockstep.query.Changes.Answer;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;

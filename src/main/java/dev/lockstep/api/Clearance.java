@@ -2,9 +2,9 @@ package dev.lockstep.api;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
-import dev.lockstep.history.FileWriter;
-import dev.lockstep.history.Fresh;
-import dev.lockstep.history.Restorer;
+import dev.lockstep.edit.FileWriter;
+import dev.lockstep.edit.Fresh;
+import dev.lockstep.edit.Restorer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;

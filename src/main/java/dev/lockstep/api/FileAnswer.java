@@ -1,7 +1,7 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.FileRevision;
-import dev.lockstep.history.FileRevision.Extent;
+import dev.lockstep.query.FileRevision;
+import dev.lockstep.query.FileRevision.Extent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.Archives;
-import dev.lockstep.history.Changes;
-import dev.lockstep.history.FileRevision;
-import dev.lockstep.history.FolderHistory;
-import dev.lockstep.history.Listing;
-import dev.lockstep.history.PathHistory;
-import dev.lockstep.history.ReadResult;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Node;
+import dev.lockstep.query.Archives;
+import dev.lockstep.query.Changes;
+import dev.lockstep.query.FileRevision;
+import dev.lockstep.query.FolderHistory;
+import dev.lockstep.query.Listing;
+import dev.lockstep.query.PathHistory;
+import dev.lockstep.query.ReadResult;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;

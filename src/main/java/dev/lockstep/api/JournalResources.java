@@ -2,10 +2,10 @@ package dev.lockstep.api;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.history.Changes;
-import dev.lockstep.history.Timeline;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.ChangeFilter;
+import dev.lockstep.query.Changes;
+import dev.lockstep.query.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

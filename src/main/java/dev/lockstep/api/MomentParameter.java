@@ -1,6 +1,6 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.Changes;
+import dev.lockstep.query.Changes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.OptionalLong;

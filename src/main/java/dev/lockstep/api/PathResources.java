@@ -1,8 +1,8 @@
 package dev.lockstep.api;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.history.PathEdits;
-import dev.lockstep.history.Writing;
+import dev.lockstep.edit.PathEdits;
+import dev.lockstep.edit.Writing;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;

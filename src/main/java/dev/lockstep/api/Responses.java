@@ -2,10 +2,10 @@ package dev.lockstep.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.lockstep.cluster.LineTrial;
-import dev.lockstep.history.Conflict;
-import dev.lockstep.history.NameSearch;
+import dev.lockstep.edit.Conflict;
 import dev.lockstep.node.EditTrace;
 import dev.lockstep.node.StateUse;
+import dev.lockstep.query.NameSearch;
 import dev.lockstep.verify.PathProblem;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.Changes;
-import dev.lockstep.history.RewindPlan;
-import dev.lockstep.history.RewindPlan.Fate;
-import dev.lockstep.history.Rewinder;
-import dev.lockstep.history.Rewinding;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Requests;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.overview.ClusterView;
+import dev.lockstep.query.Changes;
+import dev.lockstep.rewind.RewindPlan;
+import dev.lockstep.rewind.RewindPlan.Fate;
+import dev.lockstep.rewind.Rewinder;
+import dev.lockstep.rewind.Rewinding;
 import dev.lockstep.verify.PathProblem;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

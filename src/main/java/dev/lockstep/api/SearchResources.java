@@ -1,10 +1,10 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.Deletions;
-import dev.lockstep.history.NameSearch;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Node;
+import dev.lockstep.query.Deletions;
+import dev.lockstep.query.NameSearch;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package dev.lockstep.api;
 
-import dev.lockstep.history.Conflict;
-import dev.lockstep.history.Conflicts;
-import dev.lockstep.history.Edits;
-import dev.lockstep.history.FileWriter;
-import dev.lockstep.history.Uploads;
-import dev.lockstep.history.Writing;
+import dev.lockstep.edit.Conflict;
+import dev.lockstep.edit.Conflicts;
+import dev.lockstep.edit.Edits;
+import dev.lockstep.edit.FileWriter;
+import dev.lockstep.edit.Uploads;
+import dev.lockstep.edit.Writing;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.node.Requests;

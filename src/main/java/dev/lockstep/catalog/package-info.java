@@ -1,7 +1,9 @@
-/// The replicated tree of entries. In: commits. Out: applied entries and outcomes. May use `wire`.
+/// The replicated tree of entries. In: commits. Out: applied entries and outcomes.
 ///
-/// The rules are pure functions over a small ordered store. No decision depends on a clock, disk, randomness,
-/// locale or thread, so every node decides the same.
+/// The rules are pure functions over a small ordered store. No decision depends on a clock, disk, randomness, locale
+/// or thread, so every node decides the same.
+///
+/// May use `wire`.
 @NullMarked
 package dev.lockstep.catalog;
 

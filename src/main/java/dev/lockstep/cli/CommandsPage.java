@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.config.NodeOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,14 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.history.Listing;
+import dev.lockstep.cli.client.ApiClient;
+import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.client.Marks;
+import dev.lockstep.cli.client.MeantPath;
+import dev.lockstep.cli.client.PathArgument;
+import dev.lockstep.cli.files.ConflictsCommand;
+import dev.lockstep.cli.files.JournalCommand;
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.query.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.cli.text.LogFormat;
+import dev.lockstep.cli.text.Texts;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

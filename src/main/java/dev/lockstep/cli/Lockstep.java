@@ -1,5 +1,49 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.admin.AccessCommand;
+import dev.lockstep.cli.admin.DashboardCommand;
+import dev.lockstep.cli.admin.InviteCommand;
+import dev.lockstep.cli.admin.MembersCommand;
+import dev.lockstep.cli.admin.OwnersCommand;
+import dev.lockstep.cli.admin.ResumeCommand;
+import dev.lockstep.cli.admin.SyncCommand;
+import dev.lockstep.cli.admin.TraceCommand;
+import dev.lockstep.cli.admin.TransferLeaderCommand;
+import dev.lockstep.cli.admin.VerifyCommand;
+import dev.lockstep.cli.admin.WaitCommand;
+import dev.lockstep.cli.demo.BenchCommand;
+import dev.lockstep.cli.demo.DemoCommand;
+import dev.lockstep.cli.demo.TrainCommand;
+import dev.lockstep.cli.files.CatCommand;
+import dev.lockstep.cli.files.ConflictsCommand;
+import dev.lockstep.cli.files.ForgetCommand;
+import dev.lockstep.cli.files.IgnoredCommand;
+import dev.lockstep.cli.files.JournalCommand;
+import dev.lockstep.cli.files.ListCommand;
+import dev.lockstep.cli.files.LogCommand;
+import dev.lockstep.cli.files.MarkCommand;
+import dev.lockstep.cli.files.PublishCommand;
+import dev.lockstep.cli.files.RestoreCommand;
+import dev.lockstep.cli.files.RewindCommand;
+import dev.lockstep.cli.files.SearchCommand;
+import dev.lockstep.cli.files.WatchCommand;
+import dev.lockstep.cli.health.DoctorCommand;
+import dev.lockstep.cli.health.StatusCommand;
+import dev.lockstep.cli.hooks.HooksCommand;
+import dev.lockstep.cli.places.PlaceCommand;
+import dev.lockstep.cli.server.ConfigCommand;
+import dev.lockstep.cli.server.FoldersCommand;
+import dev.lockstep.cli.server.InitCommand;
+import dev.lockstep.cli.server.JoinCommand;
+import dev.lockstep.cli.server.LeaveCommand;
+import dev.lockstep.cli.server.NodeCommand;
+import dev.lockstep.cli.server.RecoverCommand;
+import dev.lockstep.cli.server.ReloadCommand;
+import dev.lockstep.cli.server.RenewKeyCommand;
+import dev.lockstep.cli.server.UpCommand;
+import dev.lockstep.cli.text.EscapingStream;
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.cli.volumes.VolumesCommand;
 import dev.lockstep.model.Build;
 import java.util.List;
 import picocli.CommandLine;
@@ -87,7 +131,7 @@ public final class Lockstep {
     }
 
     /// Loads only the requested command, because loading all takes longer than most commands run.
-    static CommandLine commands(String[] arguments) {
+    public static CommandLine commands(String[] arguments) {
         CommandLine line = new CommandLine(new Lockstep());
         for (Class<?> command : COMMANDS) {
             if (arguments.length > 0

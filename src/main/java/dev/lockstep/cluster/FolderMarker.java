@@ -1,6 +1,5 @@
 package dev.lockstep.cluster;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
@@ -8,6 +7,7 @@ import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;

@@ -11,7 +11,7 @@ import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.consensus.PeerCalls.Refused;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.IgnoreRules;
+import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Bytes;

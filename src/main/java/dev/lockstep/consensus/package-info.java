@@ -1,6 +1,7 @@
 /// The interface to the ordered log that all nodes agree on. In: commands to propose. Out:
-/// [dev.lockstep.consensus.Commit]s in the same order on every node. May use `catalog`, `line` and `wire`; does not
-/// depend on a Raft library.
+/// [dev.lockstep.consensus.Commit]s in the same order on every node. Depends on no Raft library.
+///
+/// May use `wire`.
 @NullMarked
 package dev.lockstep.consensus;
 

@@ -1,6 +1,7 @@
-/// Contents on this node: staged (received whole, durable, not yet placed), history (displaced by a newer
-/// revision), or at their path in the folder. In: bytes and displaced files. Out: contents by digest. May use
-/// `folder`.
+/// Contents on this node: staged (received whole, durable, not yet placed), history (displaced by a newer revision),
+/// or at their path in the folder. In: bytes and displaced files. Out: contents by digest.
+///
+/// May use `folder`, `index`, `linux` and `owners`.
 @NullMarked
 package dev.lockstep.content;
 

@@ -1,5 +1,5 @@
-/// Named places at which a test can kill, delay or fail the process. In: the system property
-/// `lockstep.failpoints`; without it they do nothing. Every room may use this one; it uses none.
+/// Named points at which a test can kill, delay or fail the process. In: the system property `lockstep.failpoints`;
+/// without it they do nothing.
 @NullMarked
 package dev.lockstep.failpoint;
 

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 /// A POSIX access control list (acl(5)): permissions from 0 to 7 by holder. Holders are `u:` (owner), `u:games` (a
 /// user), `g:` (owning group), `g:staff` (another group), `m:` (mask) and `o:` (others). On disk, users and groups
 /// are identified by id; in the cluster, by name.
-final class AccessList {
-    static final AccessList NONE = new AccessList();
+public final class AccessList {
+    public static final AccessList NONE = new AccessList();
 
     /// In a longer list, all named users and groups are replaced by one unnamed holder with their common
     /// permissions.
@@ -47,7 +47,7 @@ final class AccessList {
     }
 
     /// The list that is equivalent to permission bits.
-    static AccessList of(int mode) {
+    public static AccessList of(int mode) {
         AccessList list = new AccessList();
         list.rules.put(OWNER, mode >> 6 & ALL);
         list.rules.put(GROUP, mode >> 3 & ALL);
@@ -114,12 +114,12 @@ final class AccessList {
 
     // --- access check ---
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return rules.isEmpty();
     }
 
     /// The named users and groups, such as `u:games`.
-    List<String> named() {
+    public List<String> named() {
         return rules.keySet().stream().filter(AccessList::isNamed).toList();
     }
 
@@ -132,7 +132,7 @@ final class AccessList {
     /// @param groups of the user
     /// @param owner  of the entry
     /// @param group  of the entry
-    boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
+    public boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
         if (user == owner) {
             return has(rights(OWNER), wanted);
         }
@@ -168,14 +168,14 @@ final class AccessList {
     }
 
     /// The permission bits of an entry with this list. If it names anybody, the group's bits are the mask.
-    int mode() {
+    public int mode() {
         int group = named().isEmpty() ? masked(rights(GROUP)) : rights(MASK);
         return rights(OWNER) << 6 | group << 3 | rights(OTHERS);
     }
 
     /// Permission bits for file systems without lists. They never grant more than the list does: there, a named
     /// user may belong to the owning group or to the others.
-    int modeAlone() {
+    public int modeAlone() {
         int group = masked(rights(GROUP));
         int others = rights(OTHERS);
         for (String who : named()) {
@@ -188,7 +188,7 @@ final class AccessList {
     /// Combines this list with a mode that was replicated separately. If the mode differs from [#modeAlone], it
     /// was set on a node without lists: its bits replace the permissions of the group and the others, and named
     /// users and groups get at most those of the group.
-    AccessList under(int mode) {
+    public AccessList under(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
         list.rules.put(OWNER, mode >> 6 & ALL);
@@ -207,7 +207,7 @@ final class AccessList {
     /// default ACLs".
     ///
     /// @param mode that the program asks for
-    AccessList inherited(int mode) {
+    public AccessList inherited(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
         String group = rules.containsKey(MASK) ? MASK : GROUP;
@@ -221,7 +221,7 @@ final class AccessList {
     /// its members may count as others here, so others then get at most the permissions of the group.
     ///
     /// @param translation for example from `u:games` to `u:5`; returns an empty text if there is none
-    AccessList translated(UnaryOperator<String> translation) {
+    public AccessList translated(UnaryOperator<String> translation) {
         AccessList list = new AccessList();
         rules.forEach((who, rights) -> {
             String here = isNamed(who) ? translation.apply(who) : who;

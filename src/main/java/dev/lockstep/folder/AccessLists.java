@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 ///
 /// @param access   empty if the permission bits are sufficient
 /// @param defaults for new entries in a directory; empty if there are none
-record AccessLists(AccessList access, AccessList defaults) {
-    static final AccessLists NONE = new AccessLists(AccessList.NONE, AccessList.NONE);
+public record AccessLists(AccessList access, AccessList defaults) {
+    public static final AccessLists NONE = new AccessLists(AccessList.NONE, AccessList.NONE);
 
     private static final String DEFAULT = "d:";
     private static final String RULE = "(?:d:)?(?:[ug]:[^,]*|[mo]:):(?:-|r?w?x?)";
     private static final Pattern TEXT = Pattern.compile(RULE + "(?:," + RULE + ")*");
 
-    static AccessLists parse(String text) {
+    public static AccessLists parse(String text) {
         if (text.isEmpty()) {
             return NONE;
         }
@@ -47,35 +47,35 @@ record AccessLists(AccessList access, AccessList defaults) {
         return String.join(",", rules);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return access.isEmpty() && defaults.isEmpty();
     }
 
     /// The users and groups that either list names, such as `u:games`.
-    List<String> named() {
+    public List<String> named() {
         return Stream.concat(access.named().stream(), defaults.named().stream()).toList();
     }
 
     /// See [AccessList#translated].
-    AccessLists translated(UnaryOperator<String> translation) {
+    public AccessLists translated(UnaryOperator<String> translation) {
         return new AccessLists(access.translated(translation), defaults.translated(translation));
     }
 
     /// See [AccessList#completed].
-    AccessLists completed(AccessLists agreed, AccessLists left) {
+    public AccessLists completed(AccessLists agreed, AccessLists left) {
         return new AccessLists(
                 access.completed(agreed.access, left.access), defaults.completed(agreed.defaults, left.defaults));
     }
 
     /// Drops an access list that names nobody, because the permission bits are equivalent.
-    AccessLists besideMode() {
+    public AccessLists besideMode() {
         return access.named().isEmpty() ? new AccessLists(AccessList.NONE, defaults) : this;
     }
 
     // --- replicated after the name of a group ---
 
     /// The name of the group without the lists.
-    static String groupIn(String replicated) {
+    public static String groupIn(String replicated) {
         int comma = replicated.indexOf(',');
         boolean isFollowed = comma >= 0
                 && TEXT.matcher(replicated)
@@ -85,13 +85,13 @@ record AccessLists(AccessList access, AccessList defaults) {
     }
 
     /// The lists after the name of the group.
-    static AccessLists in(String replicated) {
+    public static AccessLists in(String replicated) {
         int end = groupIn(replicated).length();
         return end == replicated.length() ? NONE : parse(replicated.substring(end + 1));
     }
 
     /// @return the name alone if there are no lists, they are too long, or a name in them contains a comma
-    String behind(String group) {
+    public String behind(String group) {
         String replicated = isEmpty() ? group : group + "," + this;
         return Attributes.isName(replicated) && in(replicated).equals(this) ? replicated : group;
     }

@@ -1,5 +1,8 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.OpenFlags;
+import dev.lockstep.linux.Scratch;
 import dev.lockstep.model.Name;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.Scratch;
+import dev.lockstep.linux.ScratchPool;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A file descriptor that is closed only after its last use has ended. If it were closed earlier, the same number

@@ -1,5 +1,6 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.Errno;
 import java.io.IOException;
 
 /// The kernel or the disk refused an operation.

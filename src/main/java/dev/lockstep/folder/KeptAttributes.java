@@ -1,5 +1,7 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.Scratch;
+import dev.lockstep.linux.SystemCall;
 import dev.lockstep.model.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

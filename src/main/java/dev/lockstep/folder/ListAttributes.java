@@ -1,5 +1,7 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.Errno;
+import dev.lockstep.linux.Scratch;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

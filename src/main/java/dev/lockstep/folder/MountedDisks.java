@@ -1,5 +1,6 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.nio.file.Path;

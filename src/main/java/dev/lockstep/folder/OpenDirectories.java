@@ -1,5 +1,8 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.Scratch;
+import dev.lockstep.linux.ScratchPool;
 import dev.lockstep.model.RelativePath;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

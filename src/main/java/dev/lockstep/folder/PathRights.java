@@ -1,5 +1,9 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.Errno;
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.Scratch;
+import dev.lockstep.linux.SystemCall;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.RelativePath;
 

@@ -1,5 +1,8 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.Scratch;
+import dev.lockstep.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 

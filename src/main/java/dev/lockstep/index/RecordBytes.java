@@ -1,7 +1,6 @@
 package dev.lockstep.index;
 
 import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.Owners;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
@@ -10,6 +9,7 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Revision;
+import dev.lockstep.owners.Owners;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

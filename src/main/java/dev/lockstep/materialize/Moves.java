@@ -4,7 +4,6 @@ import static dev.lockstep.materialize.Materializer.changed;
 
 import dev.lockstep.content.Staging;
 import dev.lockstep.failpoint.FailPoint;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Location;
 import dev.lockstep.folder.RenameMode;
@@ -14,6 +13,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.reconcile.Item;

@@ -2,10 +2,10 @@ package dev.lockstep.materialize;
 
 import dev.lockstep.content.FileDigests;
 import dev.lockstep.content.Staging;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Location;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Content;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

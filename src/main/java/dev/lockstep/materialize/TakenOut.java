@@ -2,12 +2,12 @@ package dev.lockstep.materialize;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.Staging;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Location;
 import dev.lockstep.folder.Renames;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;

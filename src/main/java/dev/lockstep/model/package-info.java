@@ -1,5 +1,5 @@
-/// The values that every room shares, and the failure that ends a store. In: nothing. Out: records and sealed
-/// types. Uses the JDK alone; touches no clock, disk, network or thread.
+/// The values that every package shares, and the failure that ends a store. In: nothing. Out: records and sealed
+/// types. Touches no clock, disk, network or thread.
 ///
 /// Values that each file passes many times have `equals` and `hashCode` written by hand: the quick compiler runs the
 /// generated ones through chains of method handles.

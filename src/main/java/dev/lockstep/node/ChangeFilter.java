@@ -2,7 +2,7 @@ package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.folder.IgnoreRules;
+import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;

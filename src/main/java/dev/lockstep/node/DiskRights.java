@@ -2,12 +2,12 @@ package dev.lockstep.node;
 
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.LocalUsers;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.PathBytes;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.owners.LocalUsers;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package dev.lockstep.node;
 
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.IndexStore;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
+import dev.lockstep.index.IndexStore;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.Spot;
 import dev.lockstep.model.Attributes;

@@ -1,11 +1,11 @@
 package dev.lockstep.node;
 
+import dev.lockstep.edit.LocalObstacles;
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.MountedDisks;
 import dev.lockstep.folder.Stamp;
-import dev.lockstep.history.LocalObstacles;
+import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;

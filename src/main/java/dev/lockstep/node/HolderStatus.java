@@ -1,6 +1,6 @@
 package dev.lockstep.node;
 
-import dev.lockstep.history.HolderCount;
+import dev.lockstep.retention.HolderCount;
 
 /// The contents that this node lacks and too few servers hold.
 ///

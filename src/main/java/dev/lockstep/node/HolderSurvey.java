@@ -2,10 +2,10 @@ package dev.lockstep.node;
 
 import dev.lockstep.cluster.Departure;
 import dev.lockstep.consensus.PeerCalls;
-import dev.lockstep.history.HistoryKeeper;
-import dev.lockstep.history.HolderCount;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.retention.HistoryKeeper;
+import dev.lockstep.retention.HolderCount;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.PeerLink;
 import dev.lockstep.transfer.Transfer;

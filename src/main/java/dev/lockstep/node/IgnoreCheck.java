@@ -1,12 +1,12 @@
 package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.folder.DoubtfulRules;
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.GeneratedFiles;
-import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.ignore.DoubtfulRules;
+import dev.lockstep.ignore.GeneratedFiles;
+import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;

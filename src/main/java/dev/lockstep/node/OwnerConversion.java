@@ -1,7 +1,6 @@
 package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.folder.Owners;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Attributes;
@@ -10,6 +9,7 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.owners.Owners;
 import dev.lockstep.replica.FolderReplica;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import dev.lockstep.cluster.Promotion;
 import dev.lockstep.cluster.Reception;
 import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.Consensus;
-import dev.lockstep.consensus.ratis.PeerPort;
+import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.periodic.Periodic;
 import java.io.IOException;
 import java.util.Optional;

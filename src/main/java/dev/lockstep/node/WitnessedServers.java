@@ -2,10 +2,10 @@ package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.cluster.PeerQuestions;
-import dev.lockstep.history.Deposit;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.retention.Deposit;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
 import dev.lockstep.verify.Barrier;

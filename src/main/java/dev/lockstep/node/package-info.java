@@ -1,5 +1,9 @@
-/// One node: its configuration, the wiring of all other rooms, start, stop and status. In: a
-/// [dev.lockstep.node.NodeConfig]. Out: a running node. May use every room except `api` and `cli`.
+/// One node: its configuration, the wiring of the packages below it, start, stop and status. In: a
+/// [dev.lockstep.node.NodeConfig]. Out: a running node.
+///
+/// May use `catalog`, `catalog.rocksdb`, `cluster`, `consensus`, `consensus.ratis`, `consensus.transport`, `content`,
+/// `edit`, `folder`, `ignore`, `index`, `index.rocksdb`, `line`, `owners`, `query`, `replica`, `retention`, `rewind`,
+/// `state`, `transfer`, `verify`, `watch` and `wire`.
 @NullMarked
 package dev.lockstep.node;
 

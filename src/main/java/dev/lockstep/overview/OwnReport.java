@@ -1,7 +1,7 @@
 package dev.lockstep.overview;
 
 import dev.lockstep.catalog.CommandCodec;
-import dev.lockstep.folder.Errno;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Digest;
 import dev.lockstep.node.NodeStatus;

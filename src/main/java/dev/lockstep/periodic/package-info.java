@@ -1,5 +1,5 @@
 /// Background work that repeats. In: a round of work and its pauses. Out: a [dev.lockstep.periodic.Defect], if a
-/// round throws. Uses no other room.
+/// round throws.
 @NullMarked
 package dev.lockstep.periodic;
 

@@ -1,4 +1,4 @@
-/// Sends proposals to the cluster until they are decided. May use `consensus`.
+/// Sends proposals to the cluster until they are decided.
 @NullMarked
 package dev.lockstep.propose;
 

@@ -1,8 +1,8 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.folder.Owners;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.Inode;
+import dev.lockstep.owners.Owners;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.Observation;
 

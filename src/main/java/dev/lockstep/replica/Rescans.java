@@ -1,8 +1,8 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.folder.Owners;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.owners.Owners;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.DeletionGuard;
 import dev.lockstep.scan.Observation;

@@ -1,6 +1,6 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.folder.Owners;
+import dev.lockstep.owners.Owners;
 import dev.lockstep.scan.DeletionGuard;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Scans;

@@ -1,6 +1,9 @@
-/// One folder on one node: the control loop that owns it. In: hints from the watch, applied commits, finished
-/// reads and transfers. Out: scans, proposals and placed files, in the right order and never two at once for one
-/// path. All decisions are made on one thread; slow reading and transfer run elsewhere and report back.
+/// One folder on one node: the control loop that owns it. In: hints from the watch, applied commits, finished reads
+/// and transfers. Out: scans, proposals and placed files, in the right order and never two at once for one path. All
+/// decisions are made on one thread; slow reading and transfer run elsewhere and report back.
+///
+/// May use `catalog`, `content`, `folder`, `ignore`, `index`, `materialize`, `owners`, `propose`, `reconcile`,
+/// `scan`, `transfer` and `watch`.
 @NullMarked
 package dev.lockstep.replica;
 

@@ -1,10 +1,10 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.GeneratedFiles;
-import dev.lockstep.folder.IgnoreRules;
-import dev.lockstep.folder.IgnoredPaths;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.ignore.GeneratedFiles;
+import dev.lockstep.ignore.IgnoreRules;
+import dev.lockstep.ignore.IgnoredPaths;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;

@@ -1,5 +1,5 @@
 /// A node's private directory: its locks, its small checked files and the record of the last run; also facts about
-/// the operating system. In: a [dev.lockstep.state.NodeHome]. Out: a locked directory. Uses `model` alone.
+/// the operating system. In: a [dev.lockstep.state.NodeHome]. Out: a locked directory.
 @NullMarked
 package dev.lockstep.state;
 

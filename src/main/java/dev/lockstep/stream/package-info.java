@@ -1,5 +1,5 @@
 /// Connections that carry raw bytes, with or without TLS. In: a connected socket. Out: full buffers, in order.
-/// Knows neither members nor contents.
+/// Independent of members and contents.
 @NullMarked
 package dev.lockstep.stream;
 

@@ -2,7 +2,6 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
-import dev.lockstep.history.Changes.Answer;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;

@@ -3,7 +3,6 @@ package dev.lockstep.transfer;
 import com.google.protobuf.ByteString;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
-import dev.lockstep.history.Changes.Answer;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;

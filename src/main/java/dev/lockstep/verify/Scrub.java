@@ -1,6 +1,5 @@
 package dev.lockstep.verify;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
@@ -8,6 +7,7 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Problem;

@@ -1,5 +1,7 @@
 /// Receives events of the operating system and reports where a folder may have changed. In: nothing. Out:
-/// [dev.lockstep.watch.Hint]s. Reads no file contents. May use `folder`.
+/// [dev.lockstep.watch.Hint]s. Reads no file contents.
+///
+/// May use `folder` and `linux`.
 @NullMarked
 package dev.lockstep.watch;
 

@@ -1,5 +1,5 @@
-/// The messages that nodes exchange and that the catalog stores. In: values, translated by the room that owns
-/// them. Out: bytes. Uses `model`. The owning rooms check the fields.
+/// The messages that nodes exchange and that the catalog stores. In: values, translated by the package that owns
+/// them. Out: bytes. The owning packages check the fields.
 ///
 /// The build generates the class `Wire`, which holds all messages, from `lockstep.proto`.
 @NullMarked

@@ -3,7 +3,7 @@ package dev.lockstep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cluster.Peers;
-import dev.lockstep.history.PathEdits;
+import dev.lockstep.edit.PathEdits;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.FatalErrors;

@@ -2,7 +2,7 @@ package dev.lockstep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.history.Writing;
+import dev.lockstep.edit.Writing;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package dev.lockstep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.history.Listing;
-import dev.lockstep.history.PathHistory;
 import dev.lockstep.node.IgnoreCheck;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterView;
+import dev.lockstep.query.Listing;
+import dev.lockstep.query.PathHistory;
 import dev.lockstep.verify.GatherReport;
 import dev.lockstep.verify.SyncReport;
 import dev.lockstep.verify.VerifyReport;

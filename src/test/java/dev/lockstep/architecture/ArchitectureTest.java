@@ -37,115 +37,72 @@ class ArchitectureTest {
             Pattern.CASE_INSENSITIVE);
     private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\(\\))?`");
 
-    private static final Set<String> OPEN_TO_ALL = Set.of("failpoint", "periodic");
-    private static final Map<String, Set<String>> ARROWS = Map.ofEntries(
-            Map.entry("failpoint", Set.of()),
-            Map.entry("periodic", Set.of()),
-            Map.entry("model", Set.of()),
-            Map.entry("wire", Set.of("model")),
-            Map.entry("stream", Set.of()),
-            Map.entry("line", Set.of("model")),
-            Map.entry("folder", Set.of("model")),
-            Map.entry("watch", Set.of("model", "folder")),
-            Map.entry("index", Set.of("model", "folder")),
-            Map.entry("reconcile", Set.of("model", "folder", "index", "catalog")),
-            Map.entry("scan", Set.of("model", "folder", "index", "reconcile", "watch")),
-            Map.entry("content", Set.of("model", "folder", "index")),
-            Map.entry("transfer", Set.of("model", "content", "wire", "stream", "line")),
-            Map.entry("catalog", Set.of("model", "wire")),
-            Map.entry("consensus", Set.of("model", "catalog", "wire", "stream", "line")),
-            Map.entry("propose", Set.of("model", "consensus")),
-            Map.entry("materialize", Set.of("model", "folder", "index", "reconcile", "scan", "content")),
-            Map.entry(
-                    "replica",
-                    Set.of(
-                            "model",
-                            "folder",
-                            "index",
-                            "reconcile",
-                            "watch",
-                            "scan",
-                            "content",
-                            "transfer",
-                            "catalog",
-                            "consensus",
-                            "propose",
-                            "materialize")),
-            Map.entry("state", Set.of("model")),
-            Map.entry("cluster", Set.of("model", "wire", "state", "folder", "catalog", "consensus", "line")),
-            Map.entry("history", Set.of("model", "content", "transfer", "catalog", "consensus", "replica")),
-            Map.entry(
-                    "verify",
-                    Set.of("model", "folder", "index", "watch", "catalog", "consensus", "replica", "cluster")),
-            Map.entry(
-                    "node",
-                    Set.of(
-                            "model",
-                            "wire",
-                            "state",
-                            "folder",
-                            "index",
-                            "watch",
-                            "content",
-                            "transfer",
-                            "stream",
-                            "line",
-                            "catalog",
-                            "consensus",
-                            "replica",
-                            "cluster",
-                            "history",
-                            "verify")),
-            Map.entry(
-                    "overview", Set.of("model", "wire", "folder", "catalog", "consensus", "cluster", "verify", "node")),
-            Map.entry("api", Set.of("model", "state", "node", "catalog", "cluster", "history", "verify", "overview")),
-            Map.entry("volumes", Set.of("wire")),
-            Map.entry(
-                    "cli",
-                    Set.of("model", "api", "node", "state", "cluster", "history", "verify", "overview", "volumes")));
+    private static final Pattern PACKAGE_NAME = Pattern.compile("`([a-z.]+)`");
+    private static final Set<String> OPEN_TO_ALL = Set.of("model", "failpoint", "periodic");
 
     @Test
-    void roomsImportOnlyWhatTheirArrowsAllow() {
-        List<String> forbidden = new ArrayList<>();
-        for (JavaClass type : CLASSES) {
-            String room = room(type);
-            assertThat(ARROWS).as("room of %s", type.getName()).containsKey(room);
-            type.getDirectDependenciesFromSelf().stream()
-                    .map(dependency -> dependency.getTargetClass())
-                    .filter(target -> target.getPackageName().startsWith(ROOT))
-                    .map(ArchitectureTest::room)
-                    .filter(target -> !OPEN_TO_ALL.contains(target))
-                    .filter(target -> !target.equals(room)
-                            && !ARROWS.getOrDefault(room, Set.of()).contains(target))
-                    .forEach(target -> forbidden.add(type.getName() + " -> " + target));
+    void packagesUseOnlyThoseThatTheirDescriptionsName() throws IOException {
+        Map<String, Set<String>> forbidden = arrows();
+        for (Map.Entry<String, Set<String>> uses : forbidden.entrySet()) {
+            String name = uses.getKey();
+            String text = Files.readString(
+                    Path.of("src/main/java/dev/lockstep", name.replace('.', '/'), "package-info.java"));
+            PACKAGE_NAME
+                    .matcher(text.contains("May use") ? text.substring(text.indexOf("May use")) : "")
+                    .results()
+                    .forEach(allowed -> uses.getValue().remove(allowed.group(1)));
         }
-        assertThat(new TreeSet<>(forbidden)).isEmpty();
+        forbidden.values().removeIf(Set::isEmpty);
+        assertThat(forbidden).isEmpty();
+    }
+
+    private static Map<String, Set<String>> arrows() {
+        Map<String, Set<String>> arrows = new TreeMap<>();
+        for (JavaClass type : CLASSES) {
+            Set<String> used = arrows.computeIfAbsent(packageOf(type), _ -> new TreeSet<>());
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(target -> target.getPackageName().startsWith(ROOT))
+                    .map(ArchitectureTest::packageOf)
+                    .filter(target -> !OPEN_TO_ALL.contains(target) && !target.equals(packageOf(type)))
+                    .forEach(used::add);
+        }
+        return arrows;
     }
 
     @Test
-    void commandsUseOnlyTheRecordsOfRoomsBehindTheApi() {
+    void commandsUseOnlyTheRecordsOfPackagesBehindTheApi() {
         assertThat(written()
-                        .filter(type -> room(type).equals("cli"))
+                        .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
                                 type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass))
                         .filter(target -> isWritten(target) && !target.isRecord())
-                        .map(ArchitectureTest::room))
-                .doesNotContain("history", "verify", "overview");
+                        .map(ArchitectureTest::topPackageOf))
+                .doesNotContain("query", "edit", "rewind", "retention", "verify", "overview");
     }
 
     @Test
-    void roomsFormNoCycle() {
+    void packagesFormNoCycle() {
         slices().matching(ROOT + "(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
-    void onlyOneRoomKnowsRatis() {
+    void onlyOnePackageRunsRaft() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + "consensus.ratis", ROOT + "volumes.kubernetes")
+                .resideOutsideOfPackages(
+                        ROOT + "consensus.ratis", ROOT + "consensus.transport", ROOT + "volumes.kubernetes")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideInAPackage(ROOT + "consensus.transport")
+                .should()
+                .dependOnClassesThat()
+                .haveSimpleName("RaftServer")
                 .check(CLASSES);
     }
 
@@ -205,7 +162,7 @@ class ArchitectureTest {
     @Test
     void noClassHasMoreThan20Fields() {
         assertThat(written()
-                        .filter(type -> !type.isRecord() && !room(type).equals("cli"))
+                        .filter(type -> !type.isRecord() && !topPackageOf(type).equals("cli"))
                         .filter(type -> type.getFields().stream()
                                         .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
                                         .count()
@@ -271,7 +228,7 @@ class ArchitectureTest {
 
     private static boolean isWritten(JavaClass type) {
         return type.getName().startsWith(ROOT)
-                && !room(type).equals("wire")
+                && !topPackageOf(type).equals("wire")
                 && !type.isAnonymousClass()
                 && !type.isArray()
                 && !type.getSimpleName().equals("package-info");
@@ -295,9 +252,11 @@ class ArchitectureTest {
         assertThat(odd).isEmpty();
     }
 
-    private static String room(JavaClass type) {
-        String below = type.getPackageName().substring(ROOT.length());
-        int dot = below.indexOf('.');
-        return dot < 0 ? below : below.substring(0, dot);
+    private static String packageOf(JavaClass type) {
+        return type.getPackageName().substring(ROOT.length());
+    }
+
+    private static String topPackageOf(JavaClass type) {
+        return packageOf(type).split("\\.")[0];
     }
 }

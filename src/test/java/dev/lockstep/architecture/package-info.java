@@ -1,4 +1,4 @@
-/// Holds the rooms to the arrows that ARCHITECTURE.md draws.
+/// Holds the code to the design that ARCHITECTURE.md describes.
 @NullMarked
 package dev.lockstep.architecture;
 

@@ -2,8 +2,8 @@ package dev.lockstep.content;
 
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.NativeFolderRoot;
-import dev.lockstep.folder.rocksdb.RocksIndexStore;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.rocksdb.RocksIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.lockstep.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;

@@ -2,6 +2,7 @@ package dev.lockstep.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.RelativePath;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

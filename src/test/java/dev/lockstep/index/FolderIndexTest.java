@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
-import dev.lockstep.folder.rocksdb.RocksIndexStore;
+import dev.lockstep.index.rocksdb.RocksIndexStore;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;

@@ -1,6 +1,5 @@
 package dev.lockstep.index;
 
-import dev.lockstep.folder.IndexStore;
 import dev.lockstep.model.Bytes;
 import java.util.Arrays;
 import java.util.List;

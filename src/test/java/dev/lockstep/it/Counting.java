@@ -23,10 +23,10 @@ final class Counting {
     /// What is counted, and the methods whose calls are its count.
     enum Count {
         /// On the folder, its watch and the contents. Those of the stores and of the network are not among them.
-        SYSTEM_CALLS("dev.lockstep.folder.NativeCalls::call"),
+        SYSTEM_CALLS("dev.lockstep.linux.NativeCalls::call"),
         STORE_OPERATIONS(
-                "dev.lockstep.folder.rocksdb.RocksIndexStore::get",
-                "dev.lockstep.folder.rocksdb.RocksIndexStore::scan",
+                "dev.lockstep.index.rocksdb.RocksIndexStore::get",
+                "dev.lockstep.index.rocksdb.RocksIndexStore::scan",
                 "dev.lockstep.catalog.rocksdb.Generation$Reading::get",
                 "dev.lockstep.catalog.rocksdb.Generation$Reading::scan",
                 "org.rocksdb.AbstractWriteBatch::put",

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cluster.Peers;
 import dev.lockstep.folder.NativeFolderRoot;
-import dev.lockstep.folder.rocksdb.RocksIndexStore;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.rocksdb.RocksIndexStore;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.NodeId;

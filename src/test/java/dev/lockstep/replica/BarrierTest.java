@@ -2,7 +2,7 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.folder.Errno;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;

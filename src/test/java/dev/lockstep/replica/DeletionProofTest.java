@@ -2,9 +2,9 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;

@@ -1,10 +1,10 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;

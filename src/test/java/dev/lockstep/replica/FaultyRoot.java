@@ -1,9 +1,9 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.RenameMode;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.RelativePath;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

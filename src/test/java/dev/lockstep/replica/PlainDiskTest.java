@@ -3,7 +3,7 @@ package dev.lockstep.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.content.StagedName;
-import dev.lockstep.folder.Errno;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.Revision;
 import java.nio.file.Files;

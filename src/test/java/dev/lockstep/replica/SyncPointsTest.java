@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.content.InlineContents;
 import dev.lockstep.folder.Durability;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.NativeFolderRoot;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;

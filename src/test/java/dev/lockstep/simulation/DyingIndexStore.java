@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.IndexStore;
+import dev.lockstep.index.IndexStore;
 import dev.lockstep.model.RelativePath;
 import java.util.List;
 import java.util.function.BiPredicate;

@@ -1,9 +1,9 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.RelativePath;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,7 +1,6 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.folder.DirectoryItem;
-import dev.lockstep.folder.Errno;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
@@ -10,6 +9,7 @@ import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.folder.Rights;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.RelativePath;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.history.Changes;
-import dev.lockstep.history.Changes.Answer;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.query.Changes;
+import dev.lockstep.query.Changes.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

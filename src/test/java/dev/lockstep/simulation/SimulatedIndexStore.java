@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.IndexStore;
+import dev.lockstep.index.IndexStore;
 import dev.lockstep.model.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;

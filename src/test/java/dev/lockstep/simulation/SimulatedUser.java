@@ -1,9 +1,9 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.IgnoreRules;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.RenameMode;
+import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;

@@ -2,8 +2,8 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.folder.NativeFolderRoot;
-import dev.lockstep.folder.rocksdb.RocksIndexStore;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.rocksdb.RocksIndexStore;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;

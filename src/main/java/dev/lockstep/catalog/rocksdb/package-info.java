@@ -1,5 +1,6 @@
-/// The catalog's store on disk, an [dev.lockstep.catalog.OrderedStore] with RocksDB. The only room that imports
-/// RocksDB; may use `catalog`.
+/// Stores the records of the catalog in RocksDB, see [dev.lockstep.catalog.OrderedStore].
+///
+/// May use `catalog`.
 @NullMarked
 package dev.lockstep.catalog.rocksdb;
 

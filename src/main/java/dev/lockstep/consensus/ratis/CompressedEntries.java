@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.Compression;
 import dev.lockstep.model.Limits;
 import java.io.IOException;
 import java.util.List;

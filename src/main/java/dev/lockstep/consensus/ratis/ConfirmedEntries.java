@@ -2,6 +2,8 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.MemberCodec;
 import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.consensus.transport.PeerPort;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.wire.Messages;

@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.line.LeaderChoice;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.PeerLines;

@@ -2,6 +2,7 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -5,6 +5,7 @@ import static dev.lockstep.consensus.ratis.RatisConsensus.failed;
 
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

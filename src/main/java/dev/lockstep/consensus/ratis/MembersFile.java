@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.LostStore;
 import dev.lockstep.model.Member;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.PeerPort;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;

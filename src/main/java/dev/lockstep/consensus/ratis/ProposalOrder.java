@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.consensus.transport.Frame;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.wire.Messages;

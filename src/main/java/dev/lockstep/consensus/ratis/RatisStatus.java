@@ -2,6 +2,7 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.ConsensusStatus;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Member;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
-/// The ordered log, implemented with Apache Ratis over gRPC, and the calls between nodes on the same port. In and
-/// out: as in the `consensus` room. The only room that imports Ratis.
+/// The ordered log, implemented with Apache Ratis. In and out: as in `consensus`. The only package that runs Raft.
+///
+/// May use `consensus`, `consensus.transport`, `line` and `wire`.
 @NullMarked
 package dev.lockstep.consensus.ratis;
 

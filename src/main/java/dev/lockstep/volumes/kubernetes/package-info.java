@@ -1,8 +1,10 @@
 /// Volumes for Kubernetes, in one process beside the node of each machine. In: the kubelet's calls (CSI), and claims,
 /// pods and nodes from the API server. Out: bind mounts, PersistentVolumes, events, and the files by which the node's
-/// container enters the cluster. Uses `volumes`, `wire`, and the gRPC and Netty that Ratis brings along.
+/// container enters the cluster. Serves them with the gRPC and Netty that Ratis brings along.
 ///
 /// [dev.lockstep.volumes.kubernetes.KubernetesDriver] wires the parts.
+///
+/// May use `volumes` and `wire`.
 @NullMarked
 package dev.lockstep.volumes.kubernetes;
 

@@ -2,6 +2,7 @@ package dev.lockstep.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Member;
 import java.io.IOException;

@@ -6,6 +6,8 @@ import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.ConfirmedEntries.End;
+import dev.lockstep.consensus.transport.PeerPort;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.lockstep.consensus.ratis;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.ByteArrayOutputStream;

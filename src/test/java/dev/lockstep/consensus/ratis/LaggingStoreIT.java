@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;

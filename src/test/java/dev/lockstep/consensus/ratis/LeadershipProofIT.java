@@ -3,6 +3,7 @@ package dev.lockstep.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.ConsensusStatus;
+import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import dev.lockstep.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.consensus.LogCluster;
 import dev.lockstep.consensus.NodeKey;
 import dev.lockstep.consensus.TapeState;
+import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
@@ -31,7 +32,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /// Real servers in this process, on free ports of the loopback address, each with a directory of its own.
-final class RatisCluster extends LogCluster {
+public final class RatisCluster extends LogCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FIRST_ELECTION = Duration.ofSeconds(10);
     private static final int SEGMENT_BYTES_MAX = 4096;
@@ -78,7 +79,7 @@ final class RatisCluster extends LogCluster {
         return cables;
     }
 
-    static List<Member> members(int size, List<NodeKey> keys) throws IOException {
+    public static List<Member> members(int size, List<NodeKey> keys) throws IOException {
         List<Member> members = new ArrayList<>();
         for (int number = 1; number <= size; number++) {
             Address address = new Address("127.0.0.1", FreePorts.next());

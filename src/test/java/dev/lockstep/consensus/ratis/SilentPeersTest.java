@@ -3,6 +3,7 @@ package dev.lockstep.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.PeerCalls;
+import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.LoneNode;
-import dev.lockstep.cli.NodeApis;
+import dev.lockstep.cli.volumes.NodeApis;
 import dev.lockstep.volumes.NodeApi;
 import dev.lockstep.volumes.VolumeName;
 import dev.lockstep.volumes.Volumes;

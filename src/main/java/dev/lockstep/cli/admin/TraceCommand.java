@@ -1,0 +1,63 @@
+package dev.lockstep.cli.admin;
+
+import dev.lockstep.api.Responses;
+import dev.lockstep.cli.client.ApiClient;
+import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.client.PathArgument;
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.node.EditTrace;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "trace",
+        description = "Show the stages that the last edits of a file passed on each node, with their durations.")
+public final class TraceCommand implements Callable<Integer> {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", description = "Path in the folder.")
+    private String path = "";
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
+            List<EditTrace.TracedStage> stages =
+                    response.as(Responses.Stages.class).stages();
+            if (stages.isEmpty()) {
+                System.err.println(
+                        "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");
+                return ExitCode.NOT_FOUND;
+            }
+            if (isJson) {
+                System.out.println(response.text());
+                return ExitCode.OK;
+            }
+            System.out.printf("%-14s %-12s %-8s %12s%n", "ENDED", "NODE", "STAGE", "TOOK");
+            for (EditTrace.TracedStage stage : stages) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "%-14s %-12s %-8s %9.1f ms%n",
+                        TIME.format(Instant.ofEpochMilli(stage.ended()).atZone(ZoneId.systemDefault())),
+                        stage.node(),
+                        stage.stage(),
+                        stage.tookMillis());
+            }
+            return ExitCode.OK;
+        });
+    }
+}

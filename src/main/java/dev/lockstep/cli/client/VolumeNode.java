@@ -1,0 +1,203 @@
+package dev.lockstep.cli.client;
+
+import static java.net.HttpURLConnection.HTTP_ACCEPTED;
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
+
+import dev.lockstep.api.Orders;
+import dev.lockstep.api.Responses;
+import dev.lockstep.query.Listing;
+import dev.lockstep.verify.GatherReport;
+import dev.lockstep.volumes.NodeApi;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// The requests of volumes, sent to a node by HTTP. Each connects anew, because the node may have restarted.
+public final class VolumeNode implements NodeApi {
+    private static final Duration ASK_AGAIN = Duration.ofMillis(250);
+    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    /// The most entries in one answer of a node.
+    private static final int PAGE = 10_000;
+
+    private final ApiClient.Connection connection;
+
+    public VolumeNode(ApiClient.Connection connection) {
+        this.connection = connection;
+    }
+
+    private ApiClient client() throws IOException {
+        try {
+            return connection.open();
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted");
+    }
+
+    @Override
+    public String name() throws IOException {
+        return client().status().node();
+    }
+
+    @Override
+    public Path folder() throws IOException {
+        return Path.of(client().status().folder());
+    }
+
+    @Override
+    public Set<String> members() throws IOException {
+        return Set.copyOf(client().members());
+    }
+
+    @Override
+    public boolean awaitMajority(Duration patience) throws IOException {
+        for (long begunNanos = System.nanoTime(); ; pause()) {
+            boolean isLast = System.nanoTime() - begunNanos >= patience.toNanos();
+            try {
+                boolean hasQuorum = client().status().hasQuorum();
+                if (hasQuorum || isLast) {
+                    return hasQuorum;
+                }
+            } catch (IOException silent) {
+                if (isLast) {
+                    throw silent;
+                }
+            }
+        }
+    }
+
+    private static void pause() throws InterruptedIOException {
+        try {
+            Thread.sleep(ASK_AGAIN);
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public Optional<Document> read(String path, Reading reading) throws IOException {
+        ApiClient.Answer answer = client().quietly(uri("files", path) + query(reading));
+        return answer.statusCode() == HTTP_NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(new Document(answer.revision(), answer.text()));
+    }
+
+    @Override
+    public List<Child> list(String directory, Reading reading) throws IOException {
+        return entries(directory, reading).stream()
+                .map(entry -> new Child(entry.name(), entry.type().equals("directory"), entry.revision()))
+                .toList();
+    }
+
+    /// @return empty also if there is no such directory
+    public List<Listing.ListedEntry> entries(String directory, Reading reading) throws IOException {
+        List<Listing.ListedEntry> entries = new ArrayList<>();
+        for (String after = "";
+                ;
+                after = "&after=" + PathArgument.encode(entries.getLast().name())) {
+            ApiClient.Answer answer = client().quietly(uri("list", directory) + query(reading) + after);
+            List<Listing.ListedEntry> page = answer.statusCode() == HTTP_NOT_FOUND
+                    ? List.of()
+                    : answer.as(Listing.class).entries();
+            entries.addAll(page);
+            if (page.size() < PAGE) {
+                return entries;
+            }
+        }
+    }
+
+    @Override
+    public boolean replace(String path, Optional<String> revision, String text) throws IOException {
+        String condition = revision.map(VolumeNode::ifMatch).orElse("If-None-Match: *\r\n");
+        ApiClient.Answer answer = client().put(uri("files", path), condition, text.getBytes(StandardCharsets.UTF_8));
+        return answer.statusCode() != HTTP_PRECON_FAILED && isDone(answer);
+    }
+
+    @Override
+    public void makeDirectory(String path) throws IOException {
+        ApiClient.Answer answer = client().put(uri("directories", path), "", new byte[0]);
+        if (answer.statusCode() != HTTP_CONFLICT || !isDirectory(path)) {
+            var _ = isDone(answer);
+        }
+    }
+
+    private boolean isDirectory(String path) throws IOException {
+        return client().quietly(uri("list", path) + "?limit=1").statusCode() == HTTP_OK;
+    }
+
+    @Override
+    public boolean deleteDirectory(String path, String revision, long until) throws IOException {
+        while (true) {
+            ApiClient.Answer answer = client().delete(uri("directories", path) + "?until=" + until, ifMatch(revision));
+            int status = answer.statusCode();
+            if (status != HTTP_ACCEPTED) {
+                return status == HTTP_NOT_FOUND
+                        || (status != HTTP_PRECON_FAILED && status != HTTP_CONFLICT && isDone(answer));
+            }
+        }
+    }
+
+    @Override
+    public Gathered gather(String path, Duration patience) throws IOException {
+        GatherReport report = client().post(
+                        uri("gather", path), new Orders.Gather(false, patience.toMillis()), patience.plus(ANSWER_MAX))
+                .as(GatherReport.class);
+        boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
+        return new Gathered(
+                report.index(),
+                report.done() ? List.of() : isUnexplained ? List.of("not in time") : report.unsettled());
+    }
+
+    @Override
+    public void rewind(String path, long to, long now) throws IOException {
+        Orders.Revert order = new Orders.Revert(Long.toString(to), "", true, false, now);
+        try (InputStream lines = client().openPost(uri("rewind", path), order)) {
+            Responses.Rewound result = ApiClient.read(RewindOrder.last(lines), Responses.Rewound.class);
+            if (result.undo() == null) {
+                throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "
+                        + Objects.toString(result.error(), "the node ended the connection")
+                        + "; the same command continues from there");
+            }
+            RewindOrder.showLeft(result);
+        } catch (ApiClient.Refused refused) {
+            // The volume had no directory.
+            if (refused.statusCode() != HTTP_NOT_FOUND) {
+                throw refused;
+            }
+        }
+    }
+
+    /// @throws ApiClient.Refused instead of returning false
+    private static boolean isDone(ApiClient.Answer answer) throws ApiClient.Refused {
+        var _ = answer.text();
+        return true;
+    }
+
+    private static String uri(String route, String path) {
+        return "/v1/" + route + "/" + PathArgument.encode(path);
+    }
+
+    private static String query(Reading reading) {
+        return "?consistency=" + (reading == Reading.LOCAL ? "local" : "linearizable");
+    }
+
+    private static String ifMatch(String revision) {
+        return "If-Match: \"" + revision + "\"\r\n";
+    }
+}

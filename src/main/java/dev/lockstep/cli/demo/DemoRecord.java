@@ -1,0 +1,49 @@
+package dev.lockstep.cli.demo;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+/// Writes two small files beside the state directories, which the scripts read: `cluster` with the number of nodes and
+/// their ports, and `demo.pid` with the process of the running demo.
+final class DemoRecord {
+    private static final String CLUSTER = "cluster";
+    private static final String PID = "demo.pid";
+
+    private DemoRecord() {}
+
+    /// Records the settings of the first start. Later starts must use the same ones, because the members know each
+    /// other by their ports.
+    ///
+    /// @throws IOException if the settings differ; the message has the remedy
+    static void claim(Path data, int nodes, int raftPort, int httpPort) throws IOException {
+        Path states = data.resolve(".lockstep");
+        Path cluster = states.resolve(CLUSTER);
+        List<String> due = List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
+        try {
+            Files.createDirectories(states);
+            Files.setPosixFilePermissions(states, PosixFilePermissions.fromString("rwx------"));
+            if (!Files.exists(cluster)) {
+                Files.write(cluster, due);
+            }
+            List<String> made = Files.readAllLines(cluster);
+            if (!made.equals(due)) {
+                throw new IOException(data + " holds a cluster with " + String.join(", ", made) + ", not with "
+                        + String.join(", ", due) + ": give the same options as the first time, or another --data");
+            }
+            Files.writeString(states.resolve(PID), ProcessHandle.current().pid() + "\n");
+        } catch (java.nio.file.FileSystemException failed) {
+            throw new IOException("cannot write in " + states + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    static void release(Path data) {
+        try {
+            Files.deleteIfExists(data.resolve(".lockstep").resolve(PID));
+        } catch (IOException left) {
+            // It does no harm: readers check that its process is a running demo.
+        }
+    }
+}

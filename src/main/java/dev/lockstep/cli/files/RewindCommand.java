@@ -1,0 +1,96 @@
+package dev.lockstep.cli.files;
+
+import dev.lockstep.api.Responses;
+import dev.lockstep.cli.client.ApiClient;
+import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.client.Moment;
+import dev.lockstep.cli.client.PathArgument;
+import dev.lockstep.cli.client.RewindOrder;
+import dev.lockstep.cli.client.VolumeOption;
+import dev.lockstep.cli.text.ExitCode;
+import java.io.Console;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rewind",
+        description = "Return a directory or the whole folder to an earlier moment, on all servers. Shows first what"
+                + " would change, and can be undone.")
+public final class RewindCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(
+            names = "--to",
+            paramLabel = "MOMENT",
+            description = "The moment: a log index, or a time such as 13:00, 2h or yesterday.")
+    private @Nullable String to;
+
+    @Option(names = "--since", paramLabel = "MOMENT", description = "The same, to be read with --node.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--node",
+            description = "Undo only what this node has changed since then, where no other node changed it later.")
+    private @Nullable String node;
+
+    @Option(names = "--keep-new", description = "Keep files that were created since then.")
+    private boolean isKeepingNew;
+
+    @Option(names = "--dry-run", description = "Only show what would change.")
+    private boolean isDry;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isAgreed;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String moment = to == null ? since : to;
+        if (moment == null || (to != null && since != null)) {
+            System.err.println("lockstep: say to which moment: --to 13:00, or a log index of `lockstep journal`");
+            return ExitCode.WRONG_USAGE;
+        }
+        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        if (!isDry && !isAgreed && !isJson && terminal.isEmpty()) {
+            System.err.println("lockstep: nobody can be asked here: add --dry-run to see what would change, or --yes");
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.run(client -> {
+            path = volume.resolve(path, client);
+            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+            RewindOrder order =
+                    new RewindOrder(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
+            client.requireKnown(node);
+            ApiClient.Answer answer = order.plan();
+            Responses.Preview plan = answer.as(Responses.Preview.class);
+            boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
+            if (!isJson || !isToDo) {
+                System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
+            }
+            if (isToDo && !isAgreed && !isYes(terminal.orElseThrow().readLine("Go on? [y/N] "))) {
+                return ExitCode.FAILED;
+            }
+            return isToDo ? order.make(plan, path, isJson) : ExitCode.OK;
+        });
+    }
+
+    private static boolean isYes(@Nullable String answer) {
+        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
+    }
+}

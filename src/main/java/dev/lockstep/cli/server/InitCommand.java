@@ -1,0 +1,86 @@
+package dev.lockstep.cli.server;
+
+import dev.lockstep.cli.config.ConfigFile;
+import dev.lockstep.cli.config.Folders;
+import dev.lockstep.cli.config.InstalledService;
+import dev.lockstep.cli.config.NodeOptions;
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.cli.text.LogFormat;
+import dev.lockstep.cluster.Identity;
+import dev.lockstep.cluster.Joining;
+import dev.lockstep.cluster.OwnAddress;
+import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.StartRefused;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "init",
+        description = "Create a cluster with this server as its only member, and start the node. The folder may contain"
+                + " files. Other servers join by the command that `lockstep invite` prints.")
+public final class InitCommand implements Callable<Integer> {
+    @Mixin
+    private NodeOptions options = new NodeOptions();
+
+    @Option(names = "--no-start", description = "Only set the node up; start it later by `lockstep node`.")
+    private boolean isOnlySetUp;
+
+    private boolean hasRun;
+
+    @Override
+    public Integer call() {
+        try {
+            NodeConfig config = options.fresh(OwnAddress::usual);
+            Optional<Identity> member = Identity.read(config.state());
+            if (member.isPresent()) {
+                new SetUpAgain(options, config, member.get()).run(isOnlySetUp);
+                return ExitCode.OK;
+            }
+            OwnAddress.requireOutside(config.address());
+            boolean isNew = !Files.exists(config.folder());
+            Joining founding = new Joining(config.home(), config.address(), config.bound());
+            try (founding) {
+                options.requireStartable(config);
+                options.keep(config, founding::found);
+            }
+            LogFormat.tell((isNew ? "made the folder " + config.folder() + "; " : "")
+                    + "a cluster of one: let others in by `lockstep invite`; settings are in " + options.file());
+            if (!isOnlySetUp) {
+                start(config, founding);
+            }
+            return ExitCode.OK;
+        } catch (InterruptedException stopped) {
+            return ExitCode.OK;
+        } catch (StartRefused | IOException refused) {
+            LogFormat.tell(String.valueOf(refused.getMessage()));
+            return ExitCode.FAILED;
+        }
+    }
+
+    /// Takes everything back if the node cannot start, so that the command can be repeated with other settings.
+    private void start(NodeConfig config, Joining founding) throws StartRefused, IOException, InterruptedException {
+        try {
+            NodeRun.asInstalled(options, config, node -> hasRun = true);
+        } catch (StartRefused | IOException failed) {
+            if (!hasRun) {
+                options.takeBack();
+                if (InstalledService.runs(options.file())) {
+                    if (options.file().equals(ConfigFile.OF_MACHINE)
+                            && Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
+                        InstalledService.remove();
+                    } else {
+                        InstalledService.restart();
+                    }
+                }
+                founding.takeBack();
+                throw new IOException(failed.getMessage() + " (everything that was made is removed again)", failed);
+            }
+            throw failed;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.lockstep.cli.server;
+
+import dev.lockstep.cli.admin.MembersCommand;
+import dev.lockstep.cli.client.ApiClient;
+import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.config.Folders;
+import dev.lockstep.cli.config.InstalledService;
+import dev.lockstep.cli.config.LastWords;
+import dev.lockstep.cli.config.NodeOptions;
+import dev.lockstep.cli.text.ExitCode;
+import dev.lockstep.cli.text.LogFormat;
+import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.InvalidConfiguration;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "leave",
+        description = "Remove this server from its cluster, once the others hold its files. Its folder is left"
+                + " unchanged and no longer replicated.")
+public final class LeaveCommand implements Callable<Integer> {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--force",
+            description = "Go on even if changes are not committed, or the majority or last copies of files are lost.")
+    private boolean isForced;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Path file = api.configuration();
+        try {
+            NodeConfig config = NodeOptions.of(file).configured(null);
+            boolean isMeant = api.folder() == null
+                    || Folders.containing(api.folder(), file).isPresent();
+            if (isMeant && LastWords.isOfRemoval(config.state())) {
+                LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is no member");
+                return ExitCode.OK;
+            }
+            return api.run(client -> leave(client, config, file));
+        } catch (InvalidConfiguration unknown) {
+            LogFormat.tell(String.valueOf(unknown.getMessage()));
+            return ExitCode.FAILED;
+        }
+    }
+
+    private int leave(ApiClient client, NodeConfig config, Path file) throws IOException, InterruptedException {
+        if (!client.status().folder().equals(config.folder().toString())) {
+            throw new IOException("the node that answers is not that of " + file + ": use `lockstep members remove`");
+        }
+        if (!isForced && client.sync(PATIENCE).statusCode() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(config.node() + " stays a member: not all changes in its folder are committed. See"
+                    + " lockstep status, or leave them behind with --force");
+        }
+        try {
+            int status = MembersCommand.remove(client, config.node().value(), isForced);
+            if (status != ExitCode.OK && !LastWords.isOfRemoval(config.state())) {
+                return status;
+            }
+        } catch (IOException ended) {
+            // The node may end before it has answered.
+            if (!awaitEnd(config)) {
+                throw ended;
+            }
+            System.out.println(config.node() + MembersCommand.REMOVED);
+        }
+        if (awaitEnd(config)
+                && InstalledService.runs(file)
+                && api.otherFolders().isEmpty()) {
+            InstalledService.remove();
+        }
+        return ExitCode.OK;
+    }
+
+    /// @return whether the node has ended for its removal
+    private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (!LastWords.isOfRemoval(config.state()) && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
+            Thread.sleep(ASK_AGAIN);
+        }
+        return LastWords.isOfRemoval(config.state());
+    }
+}

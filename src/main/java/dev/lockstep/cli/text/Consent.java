@@ -1,0 +1,22 @@
+package dev.lockstep.cli.text;
+
+import java.io.Console;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Asks the user before a command with the option `--yes` continues.
+public final class Consent {
+    private Consent() {}
+
+    /// False without a terminal.
+    public static boolean isGiven(String question) {
+        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
+        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        if (terminal.isEmpty()) {
+            LogFormat.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
+            return false;
+        }
+        String answer = terminal.get().readLine("%s [y/N] ", question);
+        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
+    }
+}

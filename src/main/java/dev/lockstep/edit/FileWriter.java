@@ -1,0 +1,207 @@
+package dev.lockstep.edit;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.Place;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Writes and deletes files on request. The log decides whether the expected revision is still the current one,
+/// so only one of several concurrent writers succeeds. Any thread; blocks.
+public final class FileWriter {
+    /// Additional time for each mebibyte that a majority must receive.
+    private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
+
+    private final Edits edits;
+    private final ContentStore store;
+    private final InstantSource clock;
+
+    FileWriter(Edits edits, ContentStore store, InstantSource clock) {
+        this.edits = edits;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /// Whether the current revision may be replaced; it is empty if there is no file.
+    @FunctionalInterface
+    public interface Condition extends Predicate<Optional<Revision>> {
+        /// Called after a refusal.
+        ///
+        /// @return whether the answer may be another one now, so that the write is planned again
+        default boolean renew() throws IOException, InterruptedException {
+            return false;
+        }
+    }
+
+    /// Writes all bytes of a body as the new content of a file. Creates missing directories.
+    ///
+    /// @param timeout for the decision; large contents get additional time
+    /// @throws IOException if the stream breaks off
+    public Writing put(RelativePath path, Uploads.Body body, Condition expected, Fresh fresh, Duration timeout)
+            throws IOException, InterruptedException {
+        if (!body.isSmall()
+                && edits.planOnly(new Saving(path, expected, fresh, null))
+                        instanceof Edits.Intent.Settled(Writing refused)
+                && !(refused instanceof Writing.Stale && expected.renew())) {
+            body.cancel();
+            return refused;
+        }
+        Uploads.Received received = body.receive();
+        if (received == null) {
+            return new Writing.NoRoom();
+        }
+        Writing result;
+        do {
+            result = edits.make(
+                    new Saving(path, expected, fresh, received),
+                    forContent(timeout, received.file().sizeBytes()));
+        } while (result instanceof Writing.Stale && expected.renew());
+
+        if (received.inline().isEmpty() && !(result instanceof Writing.Done)) {
+            store.settle(received.file().digest());
+        }
+        return result;
+    }
+
+    static Duration forContent(Duration timeout, long sizeBytes) {
+        return timeout.plus(TIME_PER_MEBIBYTE.multipliedBy(sizeBytes >> 20));
+    }
+
+    /// Deletes a file or symlink.
+    ///
+    /// @param expected whether the current revision may be deleted
+    public Writing delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
+            throws IOException, InterruptedException {
+        return edits.make(new Removal(path, expected), timeout);
+    }
+
+    private abstract static class FileEdit implements Edits.Edit {
+        final RelativePath path;
+        private final Predicate<Optional<Revision>> expected;
+        boolean isNew;
+
+        private FileEdit(RelativePath path, Predicate<Optional<Revision>> expected) {
+            this.path = path;
+            this.expected = expected;
+        }
+
+        @Override
+        public final Edits.Intent plan(Catalog.View view) {
+            Optional<Entry> live = view.find(path);
+            isNew = live.isEmpty();
+            if (path.isRoot()
+                    || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
+                return not(new Writing.Refused((path.isRoot() ? "/" : path) + " is a directory"));
+            }
+            if (!expected.test(live.map(Entry::revision))) {
+                return not(new Writing.Stale(path, live.map(Entry::revision)));
+            }
+            return plan(view, Edits.place(view, path), live);
+        }
+
+        abstract Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live);
+
+        static Edits.Intent not(Writing why) {
+            return new Edits.Intent.Settled(why);
+        }
+
+        /// Proposes the change on condition that the place is as planned.
+        Edits.Intent propose(Place place, Optional<Entry> live, Change change) {
+            Change.Expected asPlanned = new Change.Expected(
+                    place, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
+            return new Edits.Intent.Propose(List.of(path), new Change.Conditional(List.of(asPlanned), List.of(change)));
+        }
+    }
+
+    private final class Saving extends FileEdit {
+        private final Fresh fresh;
+        private final Uploads.@Nullable Received received;
+        private boolean isSpread;
+
+        private Saving(
+                RelativePath path,
+                Predicate<Optional<Revision>> expected,
+                Fresh fresh,
+                Uploads.@Nullable Received received) {
+            super(path, expected);
+            this.fresh = fresh;
+            this.received = received;
+        }
+
+        @Override
+        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
+            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
+            if (obstacle.isPresent()) {
+                return Edits.refused(obstacle.get());
+            }
+            Optional<Edits.Intent> above = fresh.missingAbove(place);
+            if (above.isPresent()) {
+                return above.get();
+            }
+            Content.File content = received == null ? new Content.File(Digest.of(Bytes.EMPTY), 0) : received.file();
+            long mtimeNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
+            Attributes before = live.filter(entry -> entry.content() instanceof Content.File)
+                    .map(Entry::attributes)
+                    .orElse(fresh.file());
+            Attributes attributes = new Attributes(before.mode(), mtimeNanos, before.owner(), before.group());
+            return propose(
+                    place,
+                    live,
+                    new Change.Put(
+                            place,
+                            live.map(Entry::id),
+                            live.map(Entry::revision).orElse(Revision.NONE),
+                            content,
+                            attributes));
+        }
+
+        @Override
+        public Prepared prepare(long deadline) throws IOException, InterruptedException {
+            if (received == null || received.inline().isPresent()) {
+                return new Prepared.Ready(received == null ? Optional.empty() : received.inline());
+            }
+            isSpread = isSpread || edits.isSpread(received.file(), path, deadline);
+            return isSpread ? Prepared.nothing() : new Prepared.NotInTime();
+        }
+
+        @Override
+        public Writing done(Revision revision) {
+            return new Writing.Done(path, Optional.of(revision), isNew);
+        }
+    }
+
+    private static final class Removal extends FileEdit {
+        private Removal(RelativePath path, Predicate<Optional<Revision>> expected) {
+            super(path, expected);
+        }
+
+        @Override
+        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
+            return live.isEmpty()
+                    ? not(new Writing.Missing("nothing is at " + path))
+                    : propose(
+                            place,
+                            live,
+                            new Change.Delete(live.get().id(), live.get().revision(), place));
+        }
+
+        @Override
+        public Writing done(Revision revision) {
+            return new Writing.Done(path, Optional.empty(), false);
+        }
+    }
+}

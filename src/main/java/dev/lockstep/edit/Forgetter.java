@@ -1,0 +1,99 @@
+package dev.lockstep.edit;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Outcome;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.query.ReadPoint;
+import dev.lockstep.replica.FolderReplica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Ends the replication of ignored paths. Every node keeps its files, and no longer synchronizes them.
+public final class Forgetter {
+    private static final long RETRY_MILLIS = 50;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final FolderReplica replica;
+
+    public Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica replica) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.replica = replica;
+    }
+
+    /// @return the number of entries that are no longer replicated
+    /// @throws IOException if the path does not exist, no rule ignores it, or the cluster does not decide in time
+    public long forget(RelativePath path, Duration timeout) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        if (readPoint.linearizable().isEmpty()) {
+            throw new IOException("no quorum; nothing was done");
+        }
+        Entry top = catalog.read(view -> view.find(path))
+                .orElseThrow(() -> new IOException("nothing that is replicated is at " + path));
+        if (!replica.isIgnored(path, top.content().isDirectory())) {
+            throw new IOException("no rule in .lockstepignore names " + path + ": it would be replicated again");
+        }
+        long forgotten = 0;
+        while (true) {
+            List<Change> changes = catalog.walk(view -> releases(view, path));
+            if (changes.isEmpty()) {
+                return forgotten;
+            }
+            forgotten += propose(path, changes, deadline);
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("not all was decided in time; call it again");
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    private long propose(RelativePath path, List<Change> changes, long deadline)
+            throws IOException, InterruptedException {
+        List<CompletableFuture<Optional<Outcome>>> proposals = changes.stream()
+                .map(change -> replica.propose(List.of(path), change, Optional.empty(), ""))
+                .toList();
+        long accepted = 0;
+        for (CompletableFuture<Optional<Outcome>> proposal : proposals) {
+            try {
+                long nanos = Math.max(0, deadline - System.nanoTime());
+                Optional<Outcome> outcome = proposal.get(nanos, TimeUnit.NANOSECONDS);
+                accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
+            } catch (TimeoutException late) {
+                throw new IOException("not decided in time; it may still take effect", late);
+            } catch (ExecutionException failed) {
+                throw new IOException("could not be proposed", failed);
+            }
+        }
+        return accepted;
+    }
+
+    /// Releases a path and all entries below it, children before their directory.
+    private static List<Change> releases(Catalog.View view, RelativePath path) {
+        List<Change> changes = new ArrayList<>();
+        Entry rules = view.child(EntryId.ROOT, Change.Release.RULES_FILE);
+        if (rules != null && rules.content() instanceof Content.File file) {
+            view.find(path).ifPresent(entry -> collect(view, entry, path, file, changes));
+        }
+        return changes;
+    }
+
+    private static void collect(
+            Catalog.View view, Entry entry, RelativePath path, Content.File rules, List<Change> changes) {
+        if (entry.content().isDirectory()) {
+            view.forEachChild(entry.id(), child -> collect(view, child, path.child(child.name()), rules, changes));
+        }
+        changes.add(new Change.Release(entry.id(), entry.revision(), Edits.place(view, path), rules));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.lockstep.index;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the records of the folder index, ordered by key. Writes survive the end of the process, but may be lost
+/// in a power loss. Thread-safe.
+public interface IndexStore extends AutoCloseable {
+    byte @Nullable [] get(byte[] key);
+
+    /// Like [#get] for each key, in any order.
+    ///
+    /// @return the existing records
+    default List<byte[]> getAll(List<byte[]> keys) {
+        List<byte[]> found = new ArrayList<>(keys.size());
+        for (byte[] key : keys) {
+            byte[] value = get(key);
+            if (value != null) {
+                found.add(value);
+            }
+        }
+        return found;
+    }
+
+    /// Passes the records whose key begins with `prefix` to the visitor, in key order, until it returns false.
+    void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor);
+
+    /// Atomic.
+    void write(List<Write> writes);
+
+    @Override
+    void close();
+
+    /// Writes or removes one record.
+    final class Write {
+        private final byte[] key;
+        private final byte @Nullable [] value;
+
+        /// @param value null removes the record
+        public Write(byte[] key, byte @Nullable [] value) {
+            this.key = key;
+            this.value = value;
+        }
+
+        public byte[] key() {
+            return key;
+        }
+
+        public byte @Nullable [] value() {
+            return value;
+        }
+    }
+}

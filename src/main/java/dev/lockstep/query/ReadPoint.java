@@ -1,0 +1,59 @@
+package dev.lockstep.query;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.consensus.Consensus;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Determines the log index at which the catalog is read.
+public final class ReadPoint {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /// How long to ask again while a new leader is elected.
+    private static final Duration ELECTION = Duration.ofSeconds(2);
+
+    private static final long ASK_AGAIN_MILLIS = 50;
+    private static final long LOOK_MILLIS = 2;
+
+    private final Consensus consensus;
+    private final Catalog catalog;
+
+    public ReadPoint(Consensus consensus, Catalog catalog) {
+        this.consensus = consensus;
+        this.catalog = catalog;
+    }
+
+    /// Waits until the catalog has applied all commits that any node made before the call.
+    ///
+    /// @return the applied index; empty without a quorum
+    public OptionalLong linearizable() throws InterruptedException {
+        long start = System.nanoTime();
+        OptionalLong index = readIndex();
+        while (index.isEmpty() && System.nanoTime() - start < ELECTION.toNanos()) {
+            Thread.sleep(ASK_AGAIN_MILLIS);
+            index = readIndex();
+        }
+        while (index.isPresent() && catalog.appliedIndex() < index.getAsLong()) {
+            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+                return OptionalLong.empty();
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        return index.isEmpty() ? index : OptionalLong.of(catalog.appliedIndex());
+    }
+
+    private OptionalLong readIndex() throws InterruptedException {
+        try {
+            return OptionalLong.of(consensus.readIndex().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (ExecutionException | TimeoutException unheard) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /// The applied index, at once for a local read; otherwise like [#linearizable].
+    OptionalLong index(boolean isLocal) throws InterruptedException {
+        return isLocal ? OptionalLong.of(catalog.appliedIndex()) : linearizable();
+    }
+}

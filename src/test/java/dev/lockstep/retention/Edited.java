@@ -1,0 +1,94 @@
+package dev.lockstep.retention;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.Command;
+import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.catalog.MemoryStore;
+import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Change;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.model.OperationId;
+import dev.lockstep.model.Place;
+import dev.lockstep.model.Proposal;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.assertj.core.api.Assertions;
+
+/// A catalog in which files were edited at given times.
+public final class Edited {
+    /// The node that proposes the next changes.
+    public NodeId node = new NodeId("node1");
+
+    public final Catalog catalog = new Catalog(new MemoryStore());
+    private final Map<NodeId, Long> operations = new HashMap<>();
+
+    static Bytes bytes(String text) {
+        return Bytes.utf8(text);
+    }
+
+    static Digest digest(String text) {
+        return Digest.of(bytes(text));
+    }
+
+    private Optional<Entry> at(String name) {
+        return catalog.read(view -> view.find(RelativePath.of(name)));
+    }
+
+    private static Place place(String name) {
+        RelativePath path = RelativePath.of(name);
+        return new Place(
+                path.parent().names().stream()
+                        .map(above -> new Place.Ancestor(EntryId.ROOT, above))
+                        .toList(),
+                path.name());
+    }
+
+    public void write(String name, String text, long atMillis, Change.Mark... marks) {
+        Optional<Entry> before = at(name);
+        commit(
+                new Change.Put(
+                        place(name),
+                        before.map(Entry::id),
+                        before.map(Entry::revision).orElse(Revision.NONE),
+                        new Content.File(digest(text), bytes(text).size()),
+                        new Attributes(0644, atMillis),
+                        Set.of(marks)),
+                atMillis);
+    }
+
+    void setMode(String name, int mode, long atMillis) {
+        EntryId id = at(name).orElseThrow().id();
+        commit(
+                new Change.SetAttributes(
+                        id, OptionalInt.of(mode), OptionalLong.empty(), Optional.empty(), Optional.empty()),
+                atMillis);
+    }
+
+    public void delete(String name, long atMillis) {
+        Entry entry = at(name).orElseThrow();
+        commit(new Change.Delete(entry.id(), entry.revision(), place(name)), atMillis);
+    }
+
+    private void commit(Change change, long atMillis) {
+        Proposal proposal = new Proposal(
+                new OperationId(node, 1, operations.merge(node, 1L, Long::sum)),
+                List.of(change),
+                List.of(),
+                atMillis,
+                "");
+        var applied = catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal)));
+        Assertions.assertThat(applied.outcomes()).hasSize(1);
+    }
+}
