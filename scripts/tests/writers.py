@@ -16,7 +16,7 @@ from typing import Any
 from servers import node_modules, office_share, photo_album
 
 MEGABYTE = 1 << 20
-# The share of the files up to each size: in the log, in parcels, with deltas, over a stream.
+# The share of the files up to each size: in the log, in batches, with deltas, over a stream.
 SIZES = ((0.55, 100, 32 << 10), (0.93, 32 << 10, MEGABYTE), (0.99, MEGABYTE, 8 * MEGABYTE), (1, 8 * MEGABYTE, 20 * MEGABYTE))
 FILES_MAX = 12
 TREE_FILES_MAX = 30

@@ -35,7 +35,7 @@ final class AccessResources {
     }
 
     void add(ApiCall call) throws IOException, InterruptedException {
-        Orders.Grant order = call.body(Orders.Grant.class);
+        RequestBodies.Grant order = call.body(RequestBodies.Grant.class);
         String name = ApiCall.required("name", order.name());
         Role role = Role.parse(ApiCall.required("role", order.role()));
         String secret = order.secret();
@@ -43,7 +43,8 @@ final class AccessResources {
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
-        String name = ApiCall.required("name", call.body(Orders.Revoke.class).name());
+        String name =
+                ApiCall.required("name", call.body(RequestBodies.Revoke.class).name());
         call.perform(() -> {
             if (!access.remove(name)) {
                 throw new IOException("there is no credential of " + name);
@@ -52,7 +53,7 @@ final class AccessResources {
     }
 
     void link(ApiCall call) throws IOException, InterruptedException {
-        Orders.SignIn order = call.body(Orders.SignIn.class);
+        RequestBodies.SignIn order = call.body(RequestBodies.SignIn.class);
         Role role = Role.parse(ApiCall.required("role", order.role()));
         Person person = new Person(Objects.requireNonNullElse(order.name(), Person.BROWSER), role);
         String page = home.get();
@@ -66,8 +67,8 @@ final class AccessResources {
     void folders(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         List<OpenFolder> folders = board.pages().stream()
-                .filter(page -> !Entrance.needsRole(request)
-                        || Entrance.person(request, page.access()).isPresent())
+                .filter(page -> !Authorizer.needsRole(request)
+                        || Authorizer.person(request, page.access()).isPresent())
                 .flatMap(page ->
                         page
                                 .url(request, own)
@@ -84,8 +85,9 @@ final class AccessResources {
         HttpServletRequest request = call.request();
         HttpServletResponse response = call.response();
         List<String> links = request.isSecure() ? call.parameters("link") : List.of();
-        if (!signIn(access, links, response) && Entrance.person(request, access).isEmpty()) {
-            Entrance.challenge(request, response);
+        if (!signIn(access, links, response)
+                && Authorizer.person(request, access).isEmpty()) {
+            Authorizer.challenge(request, response);
             dashboard.send(DashboardFiles.USED_LINK, call);
             return;
         }

@@ -25,16 +25,16 @@ final class ApiCall {
 
     private final HttpServletRequest request;
     private final HttpServletResponse response;
-    private final Entrance.Pass pass;
-    private final Load.Share load;
+    private final Authorizer.Pass pass;
+    private final AdmissionControl.Share load;
     private final JsonNode body;
 
     /// @param body of a POST request; an empty object for other methods
     ApiCall(
             HttpServletRequest request,
             HttpServletResponse response,
-            Entrance.Pass pass,
-            Load.Share load,
+            Authorizer.Pass pass,
+            AdmissionControl.Share load,
             JsonNode body) {
         this.request = request;
         this.response = response;
@@ -57,7 +57,7 @@ final class ApiCall {
         return pass.clearance();
     }
 
-    Load.Share load() {
+    AdmissionControl.Share load() {
         return load;
     }
 
@@ -106,7 +106,7 @@ final class ApiCall {
         return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
     }
 
-    /// @param type one of [Orders]
+    /// @param type one of [RequestBodies]
     <T extends Record> T body(Class<T> type) {
         return RecordJson.read(body, type);
     }

@@ -117,7 +117,8 @@ public final class ApiServer implements AutoCloseable {
                 () -> bound(connector),
                 () -> Optional.ofNullable(secure).map(ApiServer::bound));
         Routes routes = new Routes(node, overview, events, page, board);
-        context.addServlet(new ServletHolder(new ApiServlet(node, routes, new Entrance(node, access, callers))), "/*");
+        context.addServlet(
+                new ServletHolder(new ApiServlet(node, routes, new Authorizer(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
         server.setErrorHandler(new PlainErrors());
         server.setHandler(context);

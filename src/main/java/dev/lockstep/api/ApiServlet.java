@@ -17,7 +17,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Takes each request to its [Route], past the [Entrance] and the [Load]. Only PUT, DELETE, and POST with a JSON
+/// Takes each request to its [Route], past the [Authorizer] and the [AdmissionControl]. Only PUT, DELETE, and POST with
+/// a JSON
 /// content type change anything; browsers do not send these for other origins without a preflight request.
 final class ApiServlet extends HttpServlet {
     private static final int BODY_BYTES_MAX = 64 << 10;
@@ -26,13 +27,13 @@ final class ApiServlet extends HttpServlet {
 
     private final transient Node node;
     private final transient Routes routes;
-    private final transient Entrance entrance;
-    private final transient Load load = new Load();
+    private final transient Authorizer authorizer;
+    private final transient AdmissionControl load = new AdmissionControl();
 
-    ApiServlet(Node node, Routes routes, Entrance entrance) {
+    ApiServlet(Node node, Routes routes, Authorizer authorizer) {
         this.node = node;
         this.routes = routes;
-        this.entrance = entrance;
+        this.authorizer = authorizer;
     }
 
     @Override
@@ -40,11 +41,11 @@ final class ApiServlet extends HttpServlet {
         protect(response);
         try {
             Route route = route(request);
-            switch (entrance.decide(request, route)) {
-                case Entrance.Pass pass -> answer(route, pass, request, response);
-                case Entrance.Refusal(int status, String reason) -> {
+            switch (authorizer.decide(request, route)) {
+                case Authorizer.Pass pass -> answer(route, pass, request, response);
+                case Authorizer.Refusal(int status, String reason) -> {
                     if (status == HttpServletResponse.SC_UNAUTHORIZED) {
-                        Entrance.challenge(request, response);
+                        Authorizer.challenge(request, response);
                     }
                     ApiCall.error(response, status, reason);
                 }
@@ -61,7 +62,7 @@ final class ApiServlet extends HttpServlet {
                     .addKeyValue("cause", String.valueOf(late.getCause()))
                     .log("the node did not answer a request in time");
             fail(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the node did not answer in time");
-        } catch (Load.Busy busy) {
+        } catch (AdmissionControl.Busy busy) {
             fail(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, String.valueOf(busy.getMessage()));
         } catch (IOException failed) {
             fail(response, HttpServletResponse.SC_INTERNAL_SERVER_ERROR, String.valueOf(failed.getMessage()));
@@ -118,7 +119,7 @@ final class ApiServlet extends HttpServlet {
         call.error(HttpServletResponse.SC_METHOD_NOT_ALLOWED, "only " + allowed);
     }
 
-    private void answer(Route route, Entrance.Pass pass, HttpServletRequest request, HttpServletResponse response)
+    private void answer(Route route, Authorizer.Pass pass, HttpServletRequest request, HttpServletResponse response)
             throws IOException, InterruptedException {
         boolean isRefused = switch (route.needs()) {
             case NOTHING -> false;
@@ -130,10 +131,10 @@ final class ApiServlet extends HttpServlet {
                     response, HttpServletResponse.SC_CONFLICT, node.refusal().orElseThrow());
             return;
         }
-        try (Load.Share share = load.share(pass.clearance().isGuest())) {
+        try (AdmissionControl.Share share = load.share(pass.clearance().isGuest())) {
             int addressBytes = request.getRequestURI().length()
                     + Objects.toString(request.getQueryString(), "").length();
-            share.reserve((long) Load.PARSED * addressBytes);
+            share.reserve((long) AdmissionControl.PARSED * addressBytes);
             boolean hasBody = route.method().equals("POST");
             JsonNode body = hasBody
                     ? body(request, response, share)
@@ -145,8 +146,8 @@ final class ApiServlet extends HttpServlet {
     }
 
     /// @return null if the request has been refused
-    private static @Nullable JsonNode body(HttpServletRequest request, HttpServletResponse response, Load.Share share)
-            throws IOException {
+    private static @Nullable JsonNode body(
+            HttpServletRequest request, HttpServletResponse response, AdmissionControl.Share share) throws IOException {
         String type = request.getContentType();
         if (type == null || !JSON_TYPE.matcher(type).matches()) {
             ApiCall.error(
@@ -164,7 +165,7 @@ final class ApiServlet extends HttpServlet {
             ApiCall.error(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "the body is too large");
             return null;
         }
-        share.reserve((long) Load.PARSED * body.length);
+        share.reserve((long) AdmissionControl.PARSED * body.length);
         return body.length == 0
                 ? JsonMapper.shared().createObjectNode()
                 : JsonMapper.shared().readTree(body);

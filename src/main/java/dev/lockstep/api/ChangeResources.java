@@ -168,7 +168,7 @@ final class ChangeResources {
     /// Sends one JSON object for each line; directories come before their entries.
     void entries(ApiCall call) throws IOException {
         RelativePath top = call.path();
-        call.load().reserve(Load.STREAM_BYTES);
+        call.load().reserve(AdmissionControl.STREAM_BYTES);
         try {
             node.read(view -> {
                 try {

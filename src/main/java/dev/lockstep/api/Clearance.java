@@ -3,7 +3,7 @@ package dev.lockstep.api;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.edit.FileWriter;
-import dev.lockstep.edit.Fresh;
+import dev.lockstep.edit.NewAttributes;
 import dev.lockstep.edit.Restorer;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
@@ -103,13 +103,13 @@ final class Clearance {
         };
     }
 
-    Fresh ofNew(RelativePath path) {
+    NewAttributes ofNew(RelativePath path) {
         return access.ofNew(user, path);
     }
 
     /// Only its owner brings back the old permissions of a file. For other guests restoring is writing.
     Restorer.Permissions ofRestored(RelativePath path) {
-        Fresh fresh = ofNew(path);
+        NewAttributes fresh = ofNew(path);
         return new Restorer.Permissions() {
             @Override
             public Attributes of(HistoryRecord.State old, Optional<Entry> live) {
@@ -127,7 +127,7 @@ final class Clearance {
             }
 
             @Override
-            public Fresh fresh() {
+            public NewAttributes fresh() {
                 return fresh;
             }
         };

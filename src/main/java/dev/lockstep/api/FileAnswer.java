@@ -58,7 +58,7 @@ final class FileAnswer {
             return;
         }
         ByteRange range = ranges == null ? new ByteRange(0, size - 1) : ranges.getFirst();
-        call.load().reserve(call.isHead() ? 0 : Math.min(range.getLength(), Load.DOWNLOAD_BYTES));
+        call.load().reserve(call.isHead() ? 0 : Math.min(range.getLength(), AdmissionControl.DOWNLOAD_BYTES));
         Optional<String> gone = file.open(call.isHead() ? Extent.NONE : ranges == null ? Extent.WHOLE : Extent.PART);
         if (gone.isPresent()) {
             call.error(HttpServletResponse.SC_GONE, gone.get());

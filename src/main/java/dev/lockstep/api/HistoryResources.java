@@ -136,7 +136,7 @@ final class HistoryResources {
                 name -> (only.isEmpty() || only.contains(name)) && !except.contains(name),
                 sender::mayList,
                 sender::mayRead);
-        call.load().reserve(Load.STREAM_BYTES);
+        call.load().reserve(AdmissionControl.STREAM_BYTES);
         HttpServletResponse response = call.response();
         ReadResult<RelativePath> result = archives.write(selection, isLocal(call), logIndex -> {
             response.setHeader(ApiCall.INDEX, Long.toString(logIndex));

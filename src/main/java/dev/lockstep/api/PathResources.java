@@ -2,7 +2,7 @@ package dev.lockstep.api;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.edit.PathEdits;
-import dev.lockstep.edit.Writing;
+import dev.lockstep.edit.WriteResult;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -30,12 +30,14 @@ final class PathResources {
     }
 
     void copy(ApiCall call) throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(call.body(Orders.Relocate.class).to());
+        RelativePath to =
+                PathParameter.shown(call.body(RequestBodies.Relocate.class).to());
         WriteResources.tell(edits(call).copy(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 
     void move(ApiCall call) throws IOException, InterruptedException {
-        RelativePath to = PathParameter.shown(call.body(Orders.Relocate.class).to());
+        RelativePath to =
+                PathParameter.shown(call.body(RequestBodies.Relocate.class).to());
         WriteResources.tell(edits(call).move(call.path(), to, ETags.condition(call.request()), TIMEOUT), call);
     }
 
@@ -54,7 +56,7 @@ final class PathResources {
         }
         Optional<Revision> current = node.folderAccess().entry(directory).map(Entry::revision);
         if (!ETags.condition(call.request()).test(current)) {
-            WriteResources.tell(new Writing.Stale(directory, current), call);
+            WriteResources.tell(new WriteResult.Stale(directory, current), call);
             return;
         }
         String given = call.request().getParameter("until");
@@ -62,7 +64,7 @@ final class PathResources {
                 ? node.read(Catalog.View::appliedIndex)
                 : MomentParameter.logIndex(node.requests().changes(), "until", given)
                         .orElse(0);
-        Optional<Writing> result =
+        Optional<WriteResult> result =
                 edits(call).deleteDirectory(directory, ETags.condition(call.request()), until, DELETES_FOR);
         if (result.isPresent()) {
             WriteResources.tell(result.get(), call);

@@ -29,7 +29,7 @@ public final class RecordJson {
 
     /// Leaves out the components that are null.
     ///
-    /// @param order one of [Orders]
+    /// @param order one of [RequestBodies]
     public static String write(Record order) {
         Map<String, Object> fields = new LinkedHashMap<>();
         try {

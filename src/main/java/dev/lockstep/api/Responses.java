@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The answers that handlers send and commands read by [RecordJson], apart from those that are records of the room
+/// The answers that handlers send and commands read by [RecordJson], apart from those that are records of the package
 /// which has the facts. docs/api.md explains the fields.
 public final class Responses {
     private Responses() {}

@@ -8,8 +8,8 @@ import dev.lockstep.overview.ClusterView;
 import dev.lockstep.query.Changes;
 import dev.lockstep.rewind.RewindPlan;
 import dev.lockstep.rewind.RewindPlan.Fate;
+import dev.lockstep.rewind.RewindResult;
 import dev.lockstep.rewind.Rewinder;
-import dev.lockstep.rewind.Rewinding;
 import dev.lockstep.verify.PathProblem;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class RewindResources {
     /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
-        Orders.Revert order = call.body(Orders.Revert.class);
+        RequestBodies.Revert order = call.body(RequestBodies.Revert.class);
         String to = order.to();
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
@@ -67,8 +67,8 @@ final class RewindResources {
             make(wish, call);
             return;
         }
-        Rewinding planned = rewinder.plan(wish);
-        if (!(planned instanceof Rewinding.Planned(RewindPlan plan))) {
+        RewindResult planned = rewinder.plan(wish);
+        if (!(planned instanceof RewindResult.Planned(RewindPlan plan))) {
             refuse(planned, call);
             return;
         }
@@ -84,26 +84,26 @@ final class RewindResources {
 
     private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
         call.response().setContentType("application/x-ndjson");
-        Rewinding result = rewinder.make(
+        RewindResult result = rewinder.make(
                 wish,
                 call.person().name(),
                 (done, of) -> send(call, new Responses.Rewound(done, of, null, null, null)));
         switch (result) {
-            case Rewinding.Made(int done, int leftCount, List<Rewinding.Left> left, long undo) -> {
+            case RewindResult.Made(int done, int leftCount, List<RewindResult.Left> left, long undo) -> {
                 List<PathProblem> shown = left.stream()
                         .map(one -> new PathProblem(one.path().toString(), one.reason()))
                         .toList();
                 send(call, new Responses.Rewound(done, done + leftCount, shown, undo, null));
             }
-            case Rewinding.Interrupted(int done, int of) -> {
+            case RewindResult.Interrupted(int done, int of) -> {
                 String error = "no majority answers; send the same request again to go on";
                 send(call, new Responses.Rewound(done, of, null, null, error));
             }
-            case Rewinding.Planned _,
-                    Rewinding.Missing _,
-                    Rewinding.Gone _,
-                    Rewinding.Refused _,
-                    Rewinding.NoQuorum _ -> refuse(result, call);
+            case RewindResult.Planned _,
+                    RewindResult.Missing _,
+                    RewindResult.Gone _,
+                    RewindResult.Refused _,
+                    RewindResult.NoQuorum _ -> refuse(result, call);
         }
     }
 
@@ -112,14 +112,14 @@ final class RewindResources {
         call.response().flushBuffer();
     }
 
-    private static void refuse(Rewinding why, ApiCall call) throws IOException {
+    private static void refuse(RewindResult why, ApiCall call) throws IOException {
         switch (why) {
-            case Rewinding.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
-            case Rewinding.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
-            case Rewinding.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
-            case Rewinding.NoQuorum() ->
+            case RewindResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case RewindResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case RewindResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case RewindResult.NoQuorum() ->
                 call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was done");
-            case Rewinding.Planned _, Rewinding.Made _, Rewinding.Interrupted _ ->
+            case RewindResult.Planned _, RewindResult.Made _, RewindResult.Interrupted _ ->
                 throw new IllegalStateException("not a refusal");
         }
     }

@@ -72,7 +72,7 @@ final class Routes {
         changes(node, overview);
         state(new StateResources(node, overview, events, board));
         orders(
-                new OrderResources(node, overview),
+                new AdminResources(node, overview),
                 new AccessResources(own, board, () -> own.home(node.address().host()), dashboard));
     }
 
@@ -123,7 +123,7 @@ final class Routes {
         add("GET", "/v1/ignored/", READ, NOTHING, asOnDisk(Wish.READ, IGNORED), state::ignored);
     }
 
-    private void orders(OrderResources orders, AccessResources access) {
+    private void orders(AdminResources orders, AccessResources access) {
         add("POST", "/v1/sync", WRITE, FOLDER, allowed(SYNCED), orders::sync);
         add("POST", "/v1/gather/", WRITE, FOLDER, allowed(GATHERED), orders::gather);
         add("POST", "/v1/verify", ADMIN, FOLDER, REFUSED, orders::verify);

@@ -5,7 +5,7 @@ import dev.lockstep.edit.Conflicts;
 import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.FileWriter;
 import dev.lockstep.edit.Uploads;
-import dev.lockstep.edit.Writing;
+import dev.lockstep.edit.WriteResult;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.node.Requests;
@@ -49,8 +49,10 @@ final class WriteResources {
         call.load()
                 .reserve(
                         length < 0
-                                ? Load.UPLOAD_BYTES
-                                : Math.min(Load.UPLOAD_BYTES, 4 * Math.min(length, Load.UPLOAD_BYTES)));
+                                ? AdmissionControl.UPLOAD_BYTES
+                                : Math.min(
+                                        AdmissionControl.UPLOAD_BYTES,
+                                        4 * Math.min(length, AdmissionControl.UPLOAD_BYTES)));
         Uploads.Body body = uploads.body(
                 request.getInputStream(), upload == null ? "" : upload(upload, call), offset(request), length);
         RelativePath path = call.path();
@@ -133,14 +135,14 @@ final class WriteResources {
     }
 
     void settle(ApiCall call) throws IOException, InterruptedException {
-        Orders.Decide order = call.body(Orders.Decide.class);
+        RequestBodies.Decide order = call.body(RequestBodies.Decide.class);
         Conflicts.Settlement settlement = new Conflicts.Settlement(
                 PathParameter.shown(order.copy()),
                 Revision.parse(order.copyRevision()),
                 Optional.ofNullable(order.fileRevision()).map(Revision::parse),
                 keep(order.keep()));
-        Writing result = edits(call).conflicts().settle(settlement, TIMEOUT);
-        if (result instanceof Writing.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
+        WriteResult result = edits(call).conflicts().settle(settlement, TIMEOUT);
+        if (result instanceof WriteResult.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
             call.json(Map.of("path", kept.toString()));
         } else {
             tell(result, call);
@@ -156,9 +158,9 @@ final class WriteResources {
         };
     }
 
-    static void tell(Writing result, ApiCall call) throws IOException {
+    static void tell(WriteResult result, ApiCall call) throws IOException {
         switch (result) {
-            case Writing.Done(RelativePath path, Optional<Revision> revision, boolean isNew) -> {
+            case WriteResult.Done(RelativePath path, Optional<Revision> revision, boolean isNew) -> {
                 if (revision.isEmpty()) {
                     call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
                     return;
@@ -169,20 +171,21 @@ final class WriteResources {
                 shown.put("revision", revision.get().toString());
                 call.json(isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK, shown);
             }
-            case Writing.Restored(RelativePath path, Revision revision, Revision from) -> {
+            case WriteResult.Restored(RelativePath path, Revision revision, Revision from) -> {
                 call.response().setHeader("ETag", ETags.of(revision));
                 call.json(new Responses.Restoration(path.toString(), revision.toString(), from.toString()));
             }
-            case Writing.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
-            case Writing.Stale(RelativePath path, Optional<Revision> current) ->
+            case WriteResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case WriteResult.Stale(RelativePath path, Optional<Revision> current) ->
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
                         current.map(revision -> path + " has revision " + revision + " now")
                                 .orElse("nothing is at " + path + " now"));
-            case Writing.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
-            case Writing.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
-            case Writing.NoRoom() -> call.error(INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
-            case Writing.NotInTime(boolean mayHappen) ->
+            case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case WriteResult.NoRoom() ->
+                call.error(INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
+            case WriteResult.NotInTime(boolean mayHappen) ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
                         mayHappen ? "not decided in time; it may still take effect" : "no quorum; nothing was done");

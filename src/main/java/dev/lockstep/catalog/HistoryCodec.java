@@ -69,7 +69,7 @@ final class HistoryCodec {
                 line.path(),
                 line.state().map(HistoryRecord.State::provenance).orElse(Provenance.NONE));
         line.state()
-                .ifPresent(state -> message.setContent(write(state.content(), Carried.nothing()))
+                .ifPresent(state -> message.setContent(write(state.content(), CarriedContents.nothing()))
                         .setAttributes(write(state.attributes()))
                         .setContentRevision(write(state.contentRevision())));
         line.superseded()
@@ -130,7 +130,7 @@ final class HistoryCodec {
     private static Optional<HistoryRecord.State> state(Wire.History history) {
         return history.hasContent()
                 ? Optional.of(new HistoryRecord.State(
-                        read(history.getContent(), Carried.nothing()),
+                        read(history.getContent(), CarriedContents.nothing()),
                         read(history.getAttributes()),
                         read(history.getContentRevision()),
                         provenance(history)))

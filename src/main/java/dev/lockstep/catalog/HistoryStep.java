@@ -43,6 +43,8 @@ record HistoryStep(
         if (!before.content().equals(after.content())) {
             return Optional.of(HistoryRecord.What.EDITED);
         }
-        return Slot.of(before).equals(Slot.of(after)) ? Optional.empty() : Optional.of(HistoryRecord.What.MOVED);
+        return CatalogName.of(before).equals(CatalogName.of(after))
+                ? Optional.empty()
+                : Optional.of(HistoryRecord.What.MOVED);
     }
 }

@@ -69,7 +69,9 @@ final class Journal {
         if (!before.content().equals(after.content())) {
             return JournalLine.What.EDITED;
         }
-        return Slot.of(before).equals(Slot.of(after)) ? JournalLine.What.ATTRIBUTES : JournalLine.What.MOVED;
+        return CatalogName.of(before).equals(CatalogName.of(after))
+                ? JournalLine.What.ATTRIBUTES
+                : JournalLine.What.MOVED;
     }
 
     static JournalLine.What ofLoser(boolean isUndone) {

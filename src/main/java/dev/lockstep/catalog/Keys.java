@@ -56,18 +56,18 @@ final class Keys {
         return ofId(CONFLICT_COPY, id);
     }
 
-    static Bytes child(Slot slot) {
-        Bytes name = slot.name().bytes();
+    static Bytes child(CatalogName catalogName) {
+        Bytes name = catalogName.name().bytes();
         return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES + name.size())
                 .put(CHILD)
-                .putLong(slot.parent().value())
+                .putLong(catalogName.parent().value())
                 .put(name.unsafeArray())
                 .array());
     }
 
-    static Slot slot(Bytes childKey) {
+    static CatalogName catalogName(Bytes childKey) {
         long parent = childKey.buffer().getLong(1);
-        return new Slot(new EntryId(parent), new Name(childKey.slice(1 + Long.BYTES, childKey.size())));
+        return new CatalogName(new EntryId(parent), new Name(childKey.slice(1 + Long.BYTES, childKey.size())));
     }
 
     /// The start of the range of a directory's children.

@@ -165,7 +165,7 @@ public final class NameHistory {
 
     /// The entries that were at a path, the last one first: in each directory that was at the path above.
     private List<Tenure> tenures(RelativePath path) {
-        Map<Slot, List<Tenure>> ended = ended(path.names());
+        Map<CatalogName, List<Tenure>> ended = ended(path.names());
         List<Tenure> tenures = List.of(new Tenure(EntryId.ROOT, Long.MAX_VALUE));
         for (Name name : path.names()) {
             Set<Tenure> below = new LinkedHashSet<>();
@@ -174,7 +174,7 @@ public final class NameHistory {
                 if (now != null) {
                     below.add(new Tenure(now.id(), directory.until()));
                 }
-                for (Tenure one : ended.getOrDefault(new Slot(directory.entry(), name), List.of())) {
+                for (Tenure one : ended.getOrDefault(new CatalogName(directory.entry(), name), List.of())) {
                     below.add(new Tenure(one.entry(), Math.min(one.until(), directory.until())));
                 }
             }
@@ -186,11 +186,12 @@ public final class NameHistory {
     }
 
     /// The entries that lost one of the names, in any directory.
-    private Map<Slot, List<Tenure>> ended(List<Name> names) {
-        Map<Slot, List<Tenure>> ended = new HashMap<>();
+    private Map<CatalogName, List<Tenure>> ended(List<Name> names) {
+        Map<CatalogName, List<Tenure>> ended = new HashMap<>();
         Journal.forEachDeparture(view.records(), (before, logIndex) -> {
             if (names.contains(before.name())) {
-                ended.computeIfAbsent(Slot.of(before), _ -> new ArrayList<>()).add(new Tenure(before.id(), logIndex));
+                ended.computeIfAbsent(CatalogName.of(before), _ -> new ArrayList<>())
+                        .add(new Tenure(before.id(), logIndex));
             }
         });
         return ended;

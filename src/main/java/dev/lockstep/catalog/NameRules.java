@@ -6,10 +6,10 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds slots in the tree, and conflict names for entries whose slot is taken.
+/// Finds catalog names in the tree, and conflict names for entries whose catalog name is taken.
 ///
 /// @param node the proposer of the change
 /// @param now the revision of the change
@@ -25,49 +25,49 @@ record NameRules(Tree tree, NodeId node, Revision now) {
     private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
     private static final int SYMLINK_MODE = 0777;
 
-    /// The slot of a place, even if its directories were moved. Creates missing directories; a file or symlink
+    /// The catalog name of a path, even if its directories were moved. Creates missing directories; a file or symlink
     /// with the name of one gets a conflict name.
-    Slot reach(Place place) {
-        List<Place.Ancestor> steps = place.ancestors();
+    CatalogName reach(EntryPath entryPath) {
+        List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
         EntryId directory = known < 0 ? EntryId.ROOT : steps.get(known).id();
-        for (Place.Ancestor step : steps.subList(known + 1, steps.size())) {
-            directory = enter(new Slot(directory, step.name()));
+        for (EntryPath.Ancestor step : steps.subList(known + 1, steps.size())) {
+            directory = enter(new CatalogName(directory, step.name()));
         }
-        return new Slot(directory, place.name());
+        return new CatalogName(directory, entryPath.name());
     }
 
-    /// The slot of a place, if all its directories exist.
-    Optional<Slot> find(Place place) {
-        List<Place.Ancestor> steps = place.ancestors();
+    /// The catalog name of a path, if all its directories exist.
+    Optional<CatalogName> find(EntryPath entryPath) {
+        List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
         EntryId directory = known < 0 ? EntryId.ROOT : steps.get(known).id();
-        for (Place.Ancestor step : steps.subList(known + 1, steps.size())) {
-            Entry next = tree.child(new Slot(directory, step.name()));
+        for (EntryPath.Ancestor step : steps.subList(known + 1, steps.size())) {
+            Entry next = tree.child(new CatalogName(directory, step.name()));
             if (next == null || !next.content().isDirectory()) {
                 return Optional.empty();
             }
             directory = next.id();
         }
-        return Optional.of(new Slot(directory, place.name()));
+        return Optional.of(new CatalogName(directory, entryPath.name()));
     }
 
-    /// Whether [#reach] finds the slot free and renames no entry.
-    boolean isFree(Place place) {
-        List<Place.Ancestor> steps = place.ancestors();
+    /// Whether [#reach] finds the catalog name free and renames no entry.
+    boolean isFree(EntryPath entryPath) {
+        List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
         EntryId directory = known < 0 ? EntryId.ROOT : steps.get(known).id();
-        for (Place.Ancestor step : steps.subList(known + 1, steps.size())) {
-            Entry next = tree.child(new Slot(directory, step.name()));
+        for (EntryPath.Ancestor step : steps.subList(known + 1, steps.size())) {
+            Entry next = tree.child(new CatalogName(directory, step.name()));
             if (next == null || !next.content().isDirectory()) {
                 return next == null;
             }
             directory = next.id();
         }
-        return tree.child(new Slot(directory, place.name())) == null;
+        return tree.child(new CatalogName(directory, entryPath.name())) == null;
     }
 
-    private int lastKnown(List<Place.Ancestor> steps) {
+    private int lastKnown(List<EntryPath.Ancestor> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Entry entry = steps.get(i).isKnown() ? tree.entry(steps.get(i).id()) : null;
             if (entry != null && entry.content().isDirectory()) {
@@ -77,33 +77,34 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return -1;
     }
 
-    private EntryId enter(Slot slot) {
-        Entry resident = tree.child(slot);
+    private EntryId enter(CatalogName catalogName) {
+        Entry resident = tree.child(catalogName);
         if (resident != null && resident.content().isDirectory()) {
             return resident.id();
         }
         if (resident != null) {
             stepAside(resident);
         }
-        return create(slot, new Content.Directory(), NEW_DIRECTORY).id();
+        return create(catalogName, new Content.Directory(), NEW_DIRECTORY).id();
     }
 
-    Entry create(Slot slot, Content content, Attributes attributes) {
-        return create(slot, content, attributes, false);
+    Entry create(CatalogName catalogName, Content content, Attributes attributes) {
+        return create(catalogName, content, attributes, false);
     }
 
-    private Entry create(Slot slot, Content content, Attributes attributes, boolean isConflictCopy) {
+    private Entry create(CatalogName catalogName, Content content, Attributes attributes, boolean isConflictCopy) {
         Attributes fitting = fitting(content, attributes);
-        Entry made = new Entry(tree.newId(), slot.parent(), slot.name(), content, fitting, now, now, isConflictCopy);
+        Entry made = new Entry(
+                tree.newId(), catalogName.parent(), catalogName.name(), content, fitting, now, now, isConflictCopy);
         tree.put(made);
         return made;
     }
 
-    /// Keeps a file or symlink whose slot is taken, as a conflict copy beside it.
-    Outcome copy(Slot slot, Content content, Attributes attributes) {
-        ConflictName names = new ConflictName(slot.name(), node, fingerprint(content));
+    /// Keeps a file or symlink whose catalog name is taken, as a conflict copy beside it.
+    Outcome copy(CatalogName catalogName, Content content, Attributes attributes) {
+        ConflictName names = new ConflictName(catalogName.name(), node, fingerprint(content));
         for (long attempt = 1; ; attempt++) {
-            Slot beside = new Slot(slot.parent(), names.name(attempt));
+            CatalogName beside = new CatalogName(catalogName.parent(), names.name(attempt));
             Entry resident = tree.child(beside);
             if (resident == null) {
                 return new Outcome.Copied(
@@ -116,12 +117,17 @@ record NameRules(Tree tree, NodeId node, Revision now) {
     }
 
     /// Keeps a file or symlink in the history of a path only.
-    void drop(Slot slot, RelativePath path, Content content, Attributes attributes, HistoryRecord.What what) {
+    void drop(
+            CatalogName catalogName,
+            RelativePath path,
+            Content content,
+            Attributes attributes,
+            HistoryRecord.What what) {
         tree.drop(
                 new Entry(
                         tree.newId(),
-                        slot.parent(),
-                        slot.name(),
+                        catalogName.parent(),
+                        catalogName.name(),
                         content,
                         fitting(content, attributes),
                         now,
@@ -131,9 +137,9 @@ record NameRules(Tree tree, NodeId node, Revision now) {
                 what);
     }
 
-    RelativePath path(Slot slot) {
-        List<Name> names = new ArrayList<>(List.of(slot.name()));
-        for (Entry above = tree.entry(slot.parent()); above != null; above = tree.entry(above.parent())) {
+    RelativePath path(CatalogName catalogName) {
+        List<Name> names = new ArrayList<>(List.of(catalogName.name()));
+        for (Entry above = tree.entry(catalogName.parent()); above != null; above = tree.entry(above.parent())) {
             names.add(above.name());
         }
         return new RelativePath(names.reversed());
@@ -141,20 +147,20 @@ record NameRules(Tree tree, NodeId node, Revision now) {
 
     /// Gives an entry a conflict name in its directory.
     void stepAside(Entry resident) {
-        putBeside(resident, Slot.of(resident));
+        putBeside(resident, CatalogName.of(resident));
     }
 
-    /// Moves an entry to a conflict name beside the slot.
-    void putBeside(Entry entry, Slot slot) {
-        put(entry, freeBeside(slot, entry), true);
+    /// Moves an entry to a conflict name beside the catalog name.
+    void putBeside(Entry entry, CatalogName catalogName) {
+        put(entry, freeBeside(catalogName, entry), true);
     }
 
-    /// Moves an entry to a free slot.
-    void put(Entry entry, Slot slot, boolean isConflictCopy) {
+    /// Moves an entry to a free catalog name.
+    void put(Entry entry, CatalogName catalogName, boolean isConflictCopy) {
         tree.put(new Entry(
                 entry.id(),
-                slot.parent(),
-                slot.name(),
+                catalogName.parent(),
+                catalogName.name(),
                 entry.content(),
                 entry.attributes(),
                 entry.revision(),
@@ -162,12 +168,12 @@ record NameRules(Tree tree, NodeId node, Revision now) {
                 isConflictCopy));
     }
 
-    private Slot freeBeside(Slot slot, Entry entry) {
+    private CatalogName freeBeside(CatalogName catalogName, Entry entry) {
         Digest fingerprint =
                 entry.content().isDirectory() ? Digest.of(Keys.value(entry.id())) : fingerprint(entry.content());
-        ConflictName names = new ConflictName(slot.name(), node, fingerprint);
+        ConflictName names = new ConflictName(catalogName.name(), node, fingerprint);
         for (long attempt = 1; ; attempt++) {
-            Slot beside = new Slot(slot.parent(), names.name(attempt));
+            CatalogName beside = new CatalogName(catalogName.parent(), names.name(attempt));
             @Nullable Entry resident = tree.child(beside);
             if (resident == null) {
                 return beside;

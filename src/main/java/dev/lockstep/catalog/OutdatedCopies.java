@@ -24,7 +24,7 @@ public final class OutdatedCopies {
         }
         Entry file = put.entry()
                 .map(view::entry)
-                .orElseGet(() -> view.child(copy.parent(), put.place().name()));
+                .orElseGet(() -> view.child(copy.parent(), put.entryPath().name()));
         RelativePath path = file == null ? null : view.path(file.id());
         boolean isKept = path != null
                 && view.history(path, REVISIONS_MAX).stream()
@@ -33,7 +33,7 @@ public final class OutdatedCopies {
                         .flatMap(record -> record.state().stream())
                         .anyMatch(state -> state.content().equals(copy.content()));
         return isKept
-                ? Optional.of(new Change.Delete(copy.id(), copy.revision(), view.place(copy.parent(), copy.name())))
+                ? Optional.of(new Change.Delete(copy.id(), copy.revision(), view.entryPath(copy.parent(), copy.name())))
                 : Optional.empty();
     }
 }

@@ -23,7 +23,7 @@ final class RecordCodec {
                 .setId(entry.id().value())
                 .setParent(entry.parent().value())
                 .setName(Messages.share(entry.name().bytes()))
-                .setContent(write(entry.content(), Carried.nothing()))
+                .setContent(write(entry.content(), CarriedContents.nothing()))
                 .setAttributes(write(entry.attributes()))
                 .setRevision(write(entry.revision()))
                 .setChanged(write(entry.changed()))
@@ -41,7 +41,7 @@ final class RecordCodec {
                         new EntryId(entry.getId()),
                         new EntryId(entry.getParent()),
                         new Name(Messages.copy(entry.getName())),
-                        read(entry.getContent(), Carried.nothing()),
+                        read(entry.getContent(), CarriedContents.nothing()),
                         read(entry.getAttributes()),
                         read(entry.getRevision()),
                         read(entry.getChanged()),

@@ -44,7 +44,7 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
 
     @Override
     public @Nullable Entry child(EntryId parent, Name name) {
-        Bytes id = records.get(Keys.child(new Slot(parent, name)));
+        Bytes id = records.get(Keys.child(new CatalogName(parent, name)));
         return id == null ? null : linked(id);
     }
 
@@ -255,8 +255,8 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public Past before(long since, @Nullable NodeId node) {
-        return Past.of(this, since, node);
+    public CatalogAsOf before(long since, @Nullable NodeId node) {
+        return CatalogAsOf.of(this, since, node);
     }
 
     private Entry linked(Bytes id) {

@@ -12,18 +12,18 @@ interface Tree {
     Entry entry(EntryId id);
 
     @Nullable
-    Entry child(Slot slot);
+    Entry child(CatalogName catalogName);
 
     boolean hasChildren(EntryId directory);
 
     /// An id that was never used.
     EntryId newId();
 
-    /// Creates or changes an entry and puts it into its slot, which must be free or its own. Frees its previous
-    /// slot.
+    /// Creates or changes an entry and puts it into its catalog name, which must be free or its own. Frees its previous
+    /// catalog name.
     void put(Entry entry);
 
-    /// Frees the entry's slot, until [#put] gives it one again.
+    /// Frees the entry's catalog name, until [#put] gives it one again.
     void detach(Entry entry);
 
     /// @param what DELETED or RELEASED

@@ -5,8 +5,8 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -44,7 +44,7 @@ final class ValueCodec {
     }
 
     /// @param carried the contents in the command; their files are written as numbers
-    static Wire.Content write(Content content, Carried carried) {
+    static Wire.Content write(Content content, CarriedContents carried) {
         Wire.Content.Builder message = Wire.Content.newBuilder();
         switch (content) {
             case Content.File file -> message.setFile(file(file, carried));
@@ -54,7 +54,7 @@ final class ValueCodec {
         return message.build();
     }
 
-    private static Wire.File file(Content.File file, Carried carried) {
+    private static Wire.File file(Content.File file, CarriedContents carried) {
         int number = carried.numberOf(file);
         Wire.File.Builder message = Wire.File.newBuilder();
         return number > 0
@@ -64,7 +64,7 @@ final class ValueCodec {
                         .build();
     }
 
-    static Content read(Wire.Content content, Carried carried) {
+    static Content read(Wire.Content content, CarriedContents carried) {
         return switch (content.getKindCase()) {
             case FILE -> file(content.getFile(), carried);
             case DIRECTORY -> new Content.Directory();
@@ -73,7 +73,7 @@ final class ValueCodec {
         };
     }
 
-    private static Content.File file(Wire.File file, Carried carried) {
+    private static Content.File file(Wire.File file, CarriedContents carried) {
         return file.getNumber() != 0
                 ? carried.file(file.getNumber())
                 : carried.checked(new Content.File(new Digest(Messages.copy(file.getDigest())), file.getSizeBytes()));
@@ -91,11 +91,11 @@ final class ValueCodec {
         return target;
     }
 
-    static Wire.Place write(Place place) {
-        requireAtMost(CommandCodec.DEPTH_MAX, place.ancestors().size() + 1);
+    static Wire.Place write(EntryPath entryPath) {
+        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.ancestors().size() + 1);
         Wire.Place.Builder message =
-                Wire.Place.newBuilder().setName(Messages.share(place.name().bytes()));
-        for (Place.Ancestor step : place.ancestors()) {
+                Wire.Place.newBuilder().setName(Messages.share(entryPath.name().bytes()));
+        for (EntryPath.Ancestor step : entryPath.ancestors()) {
             message.addAncestors(Wire.Step.newBuilder()
                     .setEntry(step.id().value())
                     .setName(Messages.share(step.name().bytes()))
@@ -104,14 +104,14 @@ final class ValueCodec {
         return message.build();
     }
 
-    static Place read(Wire.Place place) {
-        requireAtMost(CommandCodec.DEPTH_MAX, place.getAncestorsCount() + 1);
-        return new Place(
-                place.getAncestorsList().stream()
-                        .map(step -> new Place.Ancestor(
+    static EntryPath read(Wire.Place entryPath) {
+        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.getAncestorsCount() + 1);
+        return new EntryPath(
+                entryPath.getAncestorsList().stream()
+                        .map(step -> new EntryPath.Ancestor(
                                 new EntryId(step.getEntry()), new Name(Messages.copy(step.getName()))))
                         .toList(),
-                new Name(Messages.copy(place.getName())));
+                new Name(Messages.copy(entryPath.getName())));
     }
 
     static void requireAtMost(int max, int count) {

@@ -6,9 +6,9 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.query.FolderHistory;
@@ -90,7 +90,7 @@ public final class Conflicts {
         return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// The entry that the copy conflicts with; empty if its place is free.
+    /// The entry that the copy conflicts with; empty if its path is free.
     static Optional<Entry> original(Catalog.View view, Entry copy) {
         return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
                 .filter(entry -> !entry.id().equals(copy.id()));
@@ -98,8 +98,8 @@ public final class Conflicts {
 
     // --- settling ---
 
-    /// @return [Writing.Stale] if the copy or the file has changed since the user saw it
-    public Writing settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
+    /// @return [WriteResult.Stale] if the copy or the file has changed since the user saw it
+    public WriteResult settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
         return edits.make(new Settling(settlement), timeout);
     }
 
@@ -116,13 +116,13 @@ public final class Conflicts {
         public Edits.Intent plan(Catalog.View view) {
             Optional<Entry> found = view.find(wish.copy());
             if (!found.map(Entry::revision).equals(Optional.of(wish.copyRevision()))) {
-                return new Edits.Intent.Settled(new Writing.Stale(wish.copy(), found.map(Entry::revision)));
+                return new Edits.Intent.Settled(new WriteResult.Stale(wish.copy(), found.map(Entry::revision)));
             }
             Entry copy = found.get();
             RelativePath wanted = wanted(wish.copy());
             Optional<Entry> file = original(view, copy);
             if (!file.map(Entry::revision).equals(wish.fileRevision())) {
-                return new Edits.Intent.Settled(new Writing.Stale(wanted, file.map(Entry::revision)));
+                return new Edits.Intent.Settled(new WriteResult.Stale(wanted, file.map(Entry::revision)));
             }
             if (!copy.isConflictCopy()) {
                 return Edits.refused(wish.copy() + " is no conflict copy");
@@ -136,27 +136,25 @@ public final class Conflicts {
         }
 
         private Edits.Intent propose(Catalog.View view, Entry copy, RelativePath wanted, Optional<Entry> file) {
-            Place copyPlace = Edits.place(view, wish.copy());
-            Place filePlace = Edits.place(view, wanted);
+            EntryPath copyPath = Edits.entryPath(view, wish.copy());
+            EntryPath filePath = Edits.entryPath(view, wanted);
             List<Change.Expected> expected = new ArrayList<>();
-            expected.add(new Change.Expected(copyPlace, Optional.of(copy.id()), copy.revision()));
+            expected.add(new Change.Expected(copyPath, Optional.of(copy.id()), copy.revision()));
             if (!wanted.equals(wish.copy())) {
                 expected.add(new Change.Expected(
-                        filePlace,
-                        file.map(Entry::id),
-                        file.map(Entry::revision).orElse(Revision.NONE)));
+                        filePath, file.map(Entry::id), file.map(Entry::revision).orElse(Revision.NONE)));
             }
             List<Change> changes = new ArrayList<>();
             result = wanted;
             switch (wish.keep()) {
-                case FILE -> changes.add(new Change.Delete(copy.id(), copy.revision(), copyPlace));
+                case FILE -> changes.add(new Change.Delete(copy.id(), copy.revision(), copyPath));
                 case COPY -> {
-                    file.ifPresent(old -> changes.add(new Change.Delete(old.id(), old.revision(), filePlace)));
-                    changes.add(move(copy, filePlace));
+                    file.ifPresent(old -> changes.add(new Change.Delete(old.id(), old.revision(), filePath)));
+                    changes.add(move(copy, filePath));
                 }
                 case BOTH -> {
                     result = free(view, wanted, copy);
-                    changes.add(move(copy, Edits.place(view, result)));
+                    changes.add(move(copy, Edits.entryPath(view, result)));
                 }
             }
             List<RelativePath> paths =
@@ -164,7 +162,7 @@ public final class Conflicts {
             return new Edits.Intent.Propose(paths, new Change.Conditional(expected, changes));
         }
 
-        private static Change move(Entry copy, Place to) {
+        private static Change move(Entry copy, EntryPath to) {
             return new Change.Move(List.of(new Change.Relocation(copy.id(), to)));
         }
 
@@ -186,8 +184,8 @@ public final class Conflicts {
         }
 
         @Override
-        public Writing done(Revision revision) {
-            return new Writing.Done(result, Optional.empty(), false);
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(result, Optional.empty(), false);
         }
     }
 }

@@ -7,10 +7,10 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.query.ReadPoint;
@@ -110,13 +110,13 @@ public final class Edits {
         }
 
         /// @param revision of the first entry that was changed
-        Writing done(Revision revision);
+        WriteResult done(Revision revision);
 
         /// @return empty to plan again
-        default Optional<Writing> decided(Outcome outcome) {
+        default Optional<WriteResult> decided(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Accepted(EntryId _, Revision revision) -> Optional.of(done(revision));
-                case Outcome.Refused(String reason) -> Optional.of(new Writing.Refused(reason));
+                case Outcome.Refused(String reason) -> Optional.of(new WriteResult.Refused(reason));
                 case Outcome.Copied _, Outcome.Overruled _ -> Optional.empty();
             };
         }
@@ -130,11 +130,11 @@ public final class Edits {
         record First(RelativePath path, Change change) implements Intent {}
 
         /// There is nothing to propose.
-        record Settled(Writing result) implements Intent {}
+        record Settled(WriteResult result) implements Intent {}
     }
 
     static Intent refused(String reason) {
-        return new Intent.Settled(new Writing.Refused(reason));
+        return new Intent.Settled(new WriteResult.Refused(reason));
     }
 
     /// Reads this node's catalog, see [Catalog#walk].
@@ -145,15 +145,15 @@ public final class Edits {
     /// The proposal that [#make] would send now, or the result if it would send none.
     Intent planOnly(Edit edit) throws InterruptedException {
         return readPoint.linearizable().isEmpty()
-                ? new Intent.Settled(new Writing.NotInTime(false))
+                ? new Intent.Settled(new WriteResult.NotInTime(false))
                 : catalog.walk(edit::plan);
     }
 
-    Writing make(Edit edit, Duration timeout) throws IOException, InterruptedException {
+    WriteResult make(Edit edit, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            Optional<Writing> result = switch (planOnly(edit)) {
-                case Intent.Settled(Writing settled) -> Optional.of(settled);
+            Optional<WriteResult> result = switch (planOnly(edit)) {
+                case Intent.Settled(WriteResult settled) -> Optional.of(settled);
                 case Intent.Propose intent -> propose(edit, intent, deadline);
                 case Intent.First(RelativePath path, Change change) ->
                     submit(new Intent.Propose(List.of(path), change), Optional.empty(), Edits::refusal, deadline);
@@ -166,32 +166,36 @@ public final class Edits {
     }
 
     /// @return empty to plan again
-    private Optional<Writing> propose(Edit edit, Intent.Propose intent, long deadline)
+    private Optional<WriteResult> propose(Edit edit, Intent.Propose intent, long deadline)
             throws IOException, InterruptedException {
         return switch (edit.prepare(deadline)) {
-            case Prepared.Nowhere(String reason) -> Optional.of(new Writing.Gone(reason));
-            case Prepared.NotInTime() -> Optional.of(new Writing.NotInTime(false));
+            case Prepared.Nowhere(String reason) -> Optional.of(new WriteResult.Gone(reason));
+            case Prepared.NotInTime() -> Optional.of(new WriteResult.NotInTime(false));
             case Prepared.Ready(Optional<Bytes> inline) -> submit(intent, inline, edit::decided, deadline);
         };
     }
 
-    private static Optional<Writing> refusal(Outcome outcome) {
+    private static Optional<WriteResult> refusal(Outcome outcome) {
         return outcome instanceof Outcome.Refused(String reason)
-                ? Optional.of(new Writing.Refused(reason))
+                ? Optional.of(new WriteResult.Refused(reason))
                 : Optional.empty();
     }
 
-    private Optional<Writing> submit(
-            Intent.Propose intent, Optional<Bytes> inline, Function<Outcome, Optional<Writing>> decided, long deadline)
+    private Optional<WriteResult> submit(
+            Intent.Propose intent,
+            Optional<Bytes> inline,
+            Function<Outcome, Optional<WriteResult>> decided,
+            long deadline)
             throws IOException, InterruptedException {
         try {
-            Optional<Writing> result = await(replica.propose(intent.paths(), intent.change(), inline, person), deadline)
+            Optional<WriteResult> result = await(
+                            replica.propose(intent.paths(), intent.change(), inline, person), deadline)
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
-                    ? Optional.of(new Writing.Refused(intent.paths().getFirst() + " is being changed all the time"))
+                    ? Optional.of(new WriteResult.Refused(intent.paths().getFirst() + " is being changed all the time"))
                     : result;
         } catch (TimeoutException late) {
-            return Optional.of(new Writing.NotInTime(true));
+            return Optional.of(new WriteResult.NotInTime(true));
         }
     }
 
@@ -238,16 +242,16 @@ public final class Edits {
                 : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is no directory");
     }
 
-    static Place place(Catalog.View view, RelativePath path) {
-        List<Place.Ancestor> steps = new ArrayList<>();
+    static EntryPath entryPath(Catalog.View view, RelativePath path) {
+        List<EntryPath.Ancestor> steps = new ArrayList<>();
         EntryId parent = EntryId.ROOT;
         boolean isKnown = true;
         for (Name name : path.parent().names()) {
             Entry entry = isKnown ? view.child(parent, name) : null;
             isKnown = entry != null;
             parent = entry == null ? EntryId.ROOT : entry.id();
-            steps.add(new Place.Ancestor(parent, name));
+            steps.add(new EntryPath.Ancestor(parent, name));
         }
-        return new Place(steps, path.name());
+        return new EntryPath(steps, path.name());
     }
 }

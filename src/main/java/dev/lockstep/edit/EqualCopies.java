@@ -6,8 +6,8 @@ import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -191,7 +191,7 @@ public final class EqualCopies {
             return Optional.empty();
         }
         Change.Expected unchangedCopy = expected(view, copy);
-        Change deletion = new Change.Delete(copy.id(), copy.revision(), unchangedCopy.place());
+        Change deletion = new Change.Delete(copy.id(), copy.revision(), unchangedCopy.entryPath());
         return Optional.of(
                 new Change.Conditional(List.of(unchangedCopy, expected(view, original.get())), List.of(deletion)));
     }
@@ -209,7 +209,7 @@ public final class EqualCopies {
     }
 
     private static Change.Expected expected(Catalog.View view, Entry entry) {
-        Place place = view.place(entry.parent(), entry.name());
-        return new Change.Expected(place, Optional.of(entry.id()), entry.revision());
+        EntryPath entryPath = view.entryPath(entry.parent(), entry.name());
+        return new Change.Expected(entryPath, Optional.of(entry.id()), entry.revision());
     }
 }

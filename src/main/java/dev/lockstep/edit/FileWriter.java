@@ -8,7 +8,7 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
-import dev.lockstep.model.Place;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
@@ -51,27 +51,28 @@ public final class FileWriter {
     ///
     /// @param timeout for the decision; large contents get additional time
     /// @throws IOException if the stream breaks off
-    public Writing put(RelativePath path, Uploads.Body body, Condition expected, Fresh fresh, Duration timeout)
+    public WriteResult put(
+            RelativePath path, Uploads.Body body, Condition expected, NewAttributes fresh, Duration timeout)
             throws IOException, InterruptedException {
         if (!body.isSmall()
                 && edits.planOnly(new Saving(path, expected, fresh, null))
-                        instanceof Edits.Intent.Settled(Writing refused)
-                && !(refused instanceof Writing.Stale && expected.renew())) {
+                        instanceof Edits.Intent.Settled(WriteResult refused)
+                && !(refused instanceof WriteResult.Stale && expected.renew())) {
             body.cancel();
             return refused;
         }
         Uploads.Received received = body.receive();
         if (received == null) {
-            return new Writing.NoRoom();
+            return new WriteResult.NoRoom();
         }
-        Writing result;
+        WriteResult result;
         do {
             result = edits.make(
                     new Saving(path, expected, fresh, received),
                     forContent(timeout, received.file().sizeBytes()));
-        } while (result instanceof Writing.Stale && expected.renew());
+        } while (result instanceof WriteResult.Stale && expected.renew());
 
-        if (received.inline().isEmpty() && !(result instanceof Writing.Done)) {
+        if (received.inline().isEmpty() && !(result instanceof WriteResult.Done)) {
             store.settle(received.file().digest());
         }
         return result;
@@ -84,7 +85,7 @@ public final class FileWriter {
     /// Deletes a file or symlink.
     ///
     /// @param expected whether the current revision may be deleted
-    public Writing delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
+    public WriteResult delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Removal(path, expected), timeout);
     }
@@ -105,37 +106,37 @@ public final class FileWriter {
             isNew = live.isEmpty();
             if (path.isRoot()
                     || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
-                return not(new Writing.Refused((path.isRoot() ? "/" : path) + " is a directory"));
+                return not(new WriteResult.Refused((path.isRoot() ? "/" : path) + " is a directory"));
             }
             if (!expected.test(live.map(Entry::revision))) {
-                return not(new Writing.Stale(path, live.map(Entry::revision)));
+                return not(new WriteResult.Stale(path, live.map(Entry::revision)));
             }
-            return plan(view, Edits.place(view, path), live);
+            return plan(view, Edits.entryPath(view, path), live);
         }
 
-        abstract Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live);
+        abstract Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live);
 
-        static Edits.Intent not(Writing why) {
+        static Edits.Intent not(WriteResult why) {
             return new Edits.Intent.Settled(why);
         }
 
-        /// Proposes the change on condition that the place is as planned.
-        Edits.Intent propose(Place place, Optional<Entry> live, Change change) {
+        /// Proposes the change on condition that the path is as planned.
+        Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
             Change.Expected asPlanned = new Change.Expected(
-                    place, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
+                    entryPath, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
             return new Edits.Intent.Propose(List.of(path), new Change.Conditional(List.of(asPlanned), List.of(change)));
         }
     }
 
     private final class Saving extends FileEdit {
-        private final Fresh fresh;
+        private final NewAttributes fresh;
         private final Uploads.@Nullable Received received;
         private boolean isSpread;
 
         private Saving(
                 RelativePath path,
                 Predicate<Optional<Revision>> expected,
-                Fresh fresh,
+                NewAttributes fresh,
                 Uploads.@Nullable Received received) {
             super(path, expected);
             this.fresh = fresh;
@@ -143,12 +144,12 @@ public final class FileWriter {
         }
 
         @Override
-        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
+        Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
             Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            Optional<Edits.Intent> above = fresh.missingAbove(place);
+            Optional<Edits.Intent> above = fresh.missingAbove(entryPath);
             if (above.isPresent()) {
                 return above.get();
             }
@@ -159,10 +160,10 @@ public final class FileWriter {
                     .orElse(fresh.file());
             Attributes attributes = new Attributes(before.mode(), mtimeNanos, before.owner(), before.group());
             return propose(
-                    place,
+                    entryPath,
                     live,
                     new Change.Put(
-                            place,
+                            entryPath,
                             live.map(Entry::id),
                             live.map(Entry::revision).orElse(Revision.NONE),
                             content,
@@ -179,8 +180,8 @@ public final class FileWriter {
         }
 
         @Override
-        public Writing done(Revision revision) {
-            return new Writing.Done(path, Optional.of(revision), isNew);
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(path, Optional.of(revision), isNew);
         }
     }
 
@@ -190,18 +191,18 @@ public final class FileWriter {
         }
 
         @Override
-        Edits.Intent plan(Catalog.View view, Place place, Optional<Entry> live) {
+        Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
             return live.isEmpty()
-                    ? not(new Writing.Missing("nothing is at " + path))
+                    ? not(new WriteResult.Missing("nothing is at " + path))
                     : propose(
-                            place,
+                            entryPath,
                             live,
-                            new Change.Delete(live.get().id(), live.get().revision(), place));
+                            new Change.Delete(live.get().id(), live.get().revision(), entryPath));
         }
 
         @Override
-        public Writing done(Revision revision) {
-            return new Writing.Done(path, Optional.empty(), false);
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(path, Optional.empty(), false);
         }
     }
 }

@@ -94,6 +94,6 @@ public final class Forgetter {
         if (entry.content().isDirectory()) {
             view.forEachChild(entry.id(), child -> collect(view, child, path.child(child.name()), rules, changes));
         }
-        changes.add(new Change.Release(entry.id(), entry.revision(), Edits.place(view, path), rules));
+        changes.add(new Change.Release(entry.id(), entry.revision(), Edits.entryPath(view, path), rules));
     }
 }

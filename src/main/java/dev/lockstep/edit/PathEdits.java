@@ -6,7 +6,7 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.Place;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.query.FolderHistory;
@@ -40,7 +40,8 @@ public final class PathEdits {
     /// Gives a file, or a directory with everything in it, another path. Creates missing directories.
     ///
     /// @param expected whether the current revision may be moved
-    public Writing move(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
+    public WriteResult move(
+            RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Renaming(from, to, expected), timeout);
     }
@@ -49,7 +50,8 @@ public final class PathEdits {
     /// between nodes that have the original. Creates missing directories.
     ///
     /// @param expected whether the current revision may be copied
-    public Writing copy(RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
+    public WriteResult copy(
+            RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         long bytes = edits.read(view -> view.find(from)
                 .map(entry -> FolderHistory.sizeBytes(entry.content()))
@@ -57,7 +59,7 @@ public final class PathEdits {
         return edits.make(new Duplicate(from, to, expected), FileWriter.forContent(timeout, bytes));
     }
 
-    public Writing createDirectory(RelativePath path, Attributes attributes, Duration timeout)
+    public WriteResult createDirectory(RelativePath path, Attributes attributes, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Creation(path, attributes), timeout);
     }
@@ -68,13 +70,13 @@ public final class PathEdits {
     /// @param until a log index. Files that were changed later are not deleted
     /// @param longest after this time the rest stays until the next call
     /// @return empty if entries are left
-    public Optional<Writing> deleteDirectory(
+    public Optional<WriteResult> deleteDirectory(
             RelativePath directory, Predicate<Optional<Revision>> expected, long until, Duration longest)
             throws IOException, InterruptedException {
         long started = System.nanoTime();
         Optional<Entry> found = edits.read(view -> view.find(directory));
         if (found.filter(entry -> !entry.content().isDirectory()).isPresent()) {
-            return Optional.of(new Writing.Refused(directory + " is no directory"));
+            return Optional.of(new WriteResult.Refused(directory + " is no directory"));
         }
         boolean isFound = found.isPresent();
         while (System.nanoTime() - started < longest.toNanos()) {
@@ -82,11 +84,11 @@ public final class PathEdits {
             if (lowest.isEmpty()) {
                 return Optional.of(
                         isFound
-                                ? new Writing.Done(directory, Optional.empty(), false)
-                                : new Writing.Missing("nothing is at " + directory));
+                                ? new WriteResult.Done(directory, Optional.empty(), false)
+                                : new WriteResult.Missing("nothing is at " + directory));
             }
-            Writing result = delete(lowest, new Fence(directory, expected, until));
-            if (!(result instanceof Writing.Done)) {
+            WriteResult result = delete(lowest, new Fence(directory, expected, until));
+            if (!(result instanceof WriteResult.Done)) {
                 return Optional.of(result);
             }
         }
@@ -118,17 +120,17 @@ public final class PathEdits {
     }
 
     /// @return the first result that is not done
-    private Writing delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
-        List<Callable<Writing>> parts = new ArrayList<>();
+    private WriteResult delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
+        List<Callable<WriteResult>> parts = new ArrayList<>();
         for (int start = 0; start < paths.size(); start += Change.Conditional.CHANGES_MAX) {
             int end = Math.min(paths.size(), start + Change.Conditional.CHANGES_MAX);
             Removal part = new Removal(paths.subList(start, end), fence);
             parts.add(() -> edits.make(part, DECISION));
         }
-        Writing result = new Writing.Done(paths.getFirst(), Optional.empty(), false);
+        WriteResult result = new WriteResult.Done(paths.getFirst(), Optional.empty(), false);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<Writing> part : threads.invokeAll(parts)) {
-                result = result instanceof Writing.Done ? part.get() : result;
+            for (Future<WriteResult> part : threads.invokeAll(parts)) {
+                result = result instanceof WriteResult.Done ? part.get() : result;
             }
         } catch (ExecutionException failure) {
             throw new IOException(String.valueOf(failure.getMessage()), failure);
@@ -155,23 +157,23 @@ public final class PathEdits {
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            Place place = Edits.place(view, path);
-            Change create = new Change.Put(place, Optional.empty(), Revision.NONE, content, attributes);
+            EntryPath entryPath = Edits.entryPath(view, path);
+            Change create = new Change.Put(entryPath, Optional.empty(), Revision.NONE, content, attributes);
             return new Edits.Intent.Propose(
-                    List.of(path), new Change.Conditional(List.of(free(place)), List.of(create)));
+                    List.of(path), new Change.Conditional(List.of(free(entryPath)), List.of(create)));
         }
 
-        static Change.Expected free(Place place) {
-            return new Change.Expected(place, Optional.empty(), Revision.NONE);
+        static Change.Expected free(EntryPath entryPath) {
+            return new Change.Expected(entryPath, Optional.empty(), Revision.NONE);
         }
 
-        static Change.Expected asNow(Place place, Entry entry) {
-            return new Change.Expected(place, Optional.of(entry.id()), entry.revision());
+        static Change.Expected asNow(EntryPath entryPath, Entry entry) {
+            return new Change.Expected(entryPath, Optional.of(entry.id()), entry.revision());
         }
 
         @Override
-        public final Writing done(Revision revision) {
-            return new Writing.Done(path, Optional.empty(), true);
+        public final WriteResult done(Revision revision) {
+            return new WriteResult.Done(path, Optional.empty(), true);
         }
     }
 
@@ -190,10 +192,10 @@ public final class PathEdits {
         public final Edits.Intent plan(Catalog.View view) {
             Entry entry = view.find(from).orElse(null);
             if (entry == null) {
-                return new Edits.Intent.Settled(new Writing.Missing("nothing is at " + from));
+                return new Edits.Intent.Settled(new WriteResult.Missing("nothing is at " + from));
             }
             if (!expected.test(Optional.of(entry.revision()))) {
-                return new Edits.Intent.Settled(new Writing.Stale(from, Optional.of(entry.revision())));
+                return new Edits.Intent.Settled(new WriteResult.Stale(from, Optional.of(entry.revision())));
             }
             return path.startsWith(from)
                     ? Edits.refused(path + " is inside " + from + ", or the same")
@@ -236,11 +238,12 @@ public final class PathEdits {
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            Place place = Edits.place(view, path);
-            Change move = new Change.Move(List.of(new Change.Relocation(entry.id(), place)));
+            EntryPath entryPath = Edits.entryPath(view, path);
+            Change move = new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath)));
             return new Edits.Intent.Propose(
                     List.of(from, path),
-                    new Change.Conditional(List.of(asNow(Edits.place(view, from), entry), free(place)), List.of(move)));
+                    new Change.Conditional(
+                            List.of(asNow(Edits.entryPath(view, from), entry), free(entryPath)), List.of(move)));
         }
     }
 
@@ -276,7 +279,7 @@ public final class PathEdits {
         public Edits.Intent plan(Catalog.View view) {
             Optional<Revision> current = view.find(fence.directory()).map(Entry::revision);
             if (current.isPresent() && !fence.expected().test(current)) {
-                return new Edits.Intent.Settled(new Writing.Stale(fence.directory(), current));
+                return new Edits.Intent.Settled(new WriteResult.Stale(fence.directory(), current));
             }
             List<RelativePath> affected = new ArrayList<>();
             List<Change.Expected> expected = new ArrayList<>();
@@ -289,10 +292,10 @@ public final class PathEdits {
                 if (!entry.content().isDirectory() && entry.changed().logIndex() > fence.until()) {
                     return Edits.refused(each + " was changed meanwhile, and stays");
                 }
-                Place place = Edits.place(view, each);
+                EntryPath entryPath = Edits.entryPath(view, each);
                 affected.add(each);
-                expected.add(asNow(place, entry));
-                changes.add(new Change.Delete(entry.id(), entry.revision(), place));
+                expected.add(asNow(entryPath, entry));
+                changes.add(new Change.Delete(entry.id(), entry.revision(), entryPath));
             }
             return changes.isEmpty()
                     ? new Edits.Intent.Settled(done(Revision.NONE))

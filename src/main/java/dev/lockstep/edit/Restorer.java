@@ -7,8 +7,8 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
@@ -34,22 +34,22 @@ public final class Restorer {
         Attributes of(HistoryRecord.State old, Optional<Entry> live);
 
         /// For missing directories.
-        Fresh fresh();
+        NewAttributes fresh();
     }
 
     /// @param revision empty for the last revision of a deleted path, or the one before the current revision
     /// @param expected whether the current revision is the one that the user saw; it is empty if there is no file
-    public Writing restore(
+    public WriteResult restore(
             RelativePath path,
             Optional<Revision> revision,
             FileWriter.Condition expected,
             Permissions permissions,
             Duration timeout)
             throws IOException, InterruptedException {
-        Writing result;
+        WriteResult result;
         do {
             result = edits.make(new Restoration(path, revision, expected, permissions), timeout);
-        } while (result instanceof Writing.Stale && expected.renew());
+        } while (result instanceof WriteResult.Stale && expected.renew());
         return result;
     }
 
@@ -80,28 +80,28 @@ public final class Restorer {
             Optional<Entry> live = view.find(path);
             if (path.isRoot()
                     || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
-                return not(new Writing.Refused("a directory is at " + (path.isRoot() ? "/" : path)));
+                return not(new WriteResult.Refused("a directory is at " + (path.isRoot() ? "/" : path)));
             }
             if (!expected.test(live.map(Entry::revision))) {
-                return not(new Writing.Stale(path, live.map(Entry::revision)));
+                return not(new WriteResult.Stale(path, live.map(Entry::revision)));
             }
             Optional<HistoryRecord.State> state = revision.map(asked -> view.history(path, asked))
                     .orElseGet(() -> view.versions(path).previous())
                     .flatMap(HistoryRecord::state);
             if (state.isEmpty()) {
-                return not(new Writing.Missing(unknown(path, live, revision)));
+                return not(new WriteResult.Missing(unknown(path, live, revision)));
             }
             Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            Place place = Edits.place(view, path);
-            Optional<Edits.Intent> above = permissions.fresh().missingAbove(place);
+            EntryPath entryPath = Edits.entryPath(view, path);
+            Optional<Edits.Intent> above = permissions.fresh().missingAbove(entryPath);
             if (above.isPresent()) {
                 return above.get();
             }
             Change.Put put = new Change.Put(
-                    place,
+                    entryPath,
                     live.map(Entry::id),
                     live.map(Entry::revision).orElse(Revision.NONE),
                     state.get().content(),
@@ -111,7 +111,7 @@ public final class Restorer {
             return new Edits.Intent.Propose(List.of(path), put);
         }
 
-        private static Edits.Intent not(Writing why) {
+        private static Edits.Intent not(WriteResult why) {
             return new Edits.Intent.Settled(why);
         }
 
@@ -135,18 +135,18 @@ public final class Restorer {
         }
 
         @Override
-        public Writing done(Revision now) {
-            return new Writing.Restored(path, now, planned().contentRevision());
+        public WriteResult done(Revision now) {
+            return new WriteResult.Restored(path, now, planned().contentRevision());
         }
 
         @Override
-        public Optional<Writing> decided(Outcome outcome) {
+        public Optional<WriteResult> decided(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Copied(EntryId copy, Revision _) ->
-                    Optional.of(new Writing.Refused(
+                    Optional.of(new WriteResult.Refused(
                             path + " was changed at the same moment and keeps that; the old revision is at "
                                     + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
-                case Outcome.Overruled(String reason) -> Optional.of(new Writing.Refused("overruled: " + reason));
+                case Outcome.Overruled(String reason) -> Optional.of(new WriteResult.Refused("overruled: " + reason));
                 case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
             };
         }

@@ -21,30 +21,31 @@ public record Inode(long device, long number, long birthNanos, long name) implem
     static final int BYTES = 4 * Long.BYTES;
     private static final long PRIME = 0x100000001b3L;
 
-    public static Inode of(Stamp stamp, Spot spot) {
+    public static Inode of(Stamp stamp, DiskName diskName) {
         boolean isDirectory = stamp.kind() == Kind.DIRECTORY;
         return new Inode(
                 stamp.device(),
                 stamp.inode(),
                 isDirectory ? ~stamp.birthNanos() : stamp.birthNanos(),
-                stamp.links() > 1 && !isDirectory ? digest(spot) : 0);
+                stamp.links() > 1 && !isDirectory ? digest(diskName) : 0);
     }
 
     /// The file's identity after a rename.
-    public Inode movedTo(Spot spot) {
-        return name == 0 ? this : new Inode(device, number, birthNanos, digest(spot));
+    public Inode movedTo(DiskName diskName) {
+        return name == 0 ? this : new Inode(device, number, birthNanos, digest(diskName));
     }
 
     /// FNV-1a: good enough for the few names of one file.
-    private static long digest(Spot spot) {
-        long digest = spot.directory().number() * PRIME + spot.directory().birthNanos();
-        for (byte one : spot.name().bytes().unsafeArray()) {
+    private static long digest(DiskName diskName) {
+        long digest =
+                diskName.directory().number() * PRIME + diskName.directory().birthNanos();
+        for (byte one : diskName.name().bytes().unsafeArray()) {
             digest = (digest ^ one) * PRIME;
         }
         return digest | 2;
     }
 
-    /// Written by hand, as in [Spot]: the methods that Java generates are too slow for keys that each edit looks
+    /// Written by hand, as in [DiskName]: the methods that Java generates are too slow for keys that each edit looks
     /// up many times.
     @Override
     public boolean equals(@Nullable Object other) {

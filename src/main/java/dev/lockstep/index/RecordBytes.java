@@ -57,12 +57,12 @@ final class RecordBytes {
                 | (record.stamp().lists() == null ? 0 : HAS_LISTS);
         out.put((byte) flags).putLong(record.id().value());
         put(out, record.inode());
-        put(out, record.spot());
+        put(out, record.diskName());
         put(out, record.content());
         out.putLong(record.revision().logIndex()).putInt(record.revision().position());
         put(out, record.attributes());
         record.intent().ifPresent(intent -> {
-            put(out, intent.spot());
+            put(out, intent.diskName());
             put(out, intent.attributes());
         });
         put(out, record.stamp());
@@ -76,13 +76,13 @@ final class RecordBytes {
         int flags = in.get();
         EntryId id = new EntryId(in.getLong());
         Inode inode = inode(in);
-        Spot spot = spot(in);
+        DiskName diskName = diskName(in);
         Content content = content(in);
         Revision revision = new Revision(in.getLong(), in.getInt());
         Attributes attributes = attributes(in);
         Optional<IndexRecord.Intent> intent = (flags & HAS_INTENT) == 0
                 ? Optional.empty()
-                : Optional.of(new IndexRecord.Intent(spot(in), attributes(in), Optional.empty()));
+                : Optional.of(new IndexRecord.Intent(diskName(in), attributes(in), Optional.empty()));
         Stamp stamp = stamp(in);
         if ((flags & HAS_LISTS) == 0) {
             attributes = Owners.withoutLists(attributes);
@@ -94,7 +94,7 @@ final class RecordBytes {
         IndexRecord record = new IndexRecord(
                 id,
                 inode,
-                spot,
+                diskName,
                 content,
                 revision,
                 attributes,
@@ -117,13 +117,13 @@ final class RecordBytes {
         return new Inode(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
-    private static void put(ByteBuffer out, Spot spot) {
-        put(out, spot.directory());
-        put(out, spot.name().bytes());
+    private static void put(ByteBuffer out, DiskName diskName) {
+        put(out, diskName.directory());
+        put(out, diskName.name().bytes());
     }
 
-    private static Spot spot(ByteBuffer in) {
-        return new Spot(inode(in), new Name(bytes(in)));
+    private static DiskName diskName(ByteBuffer in) {
+        return new DiskName(inode(in), new Name(bytes(in)));
     }
 
     private static void put(ByteBuffer out, Content content) {

@@ -22,9 +22,9 @@ public final class PeerLine {
 
     private final LongSupplier clock;
     private final long nearNanos;
-    private final Window contents;
-    private final Window entries;
-    private final Window proposals;
+    private final CongestionWindow contents;
+    private final CongestionWindow entries;
+    private final CongestionWindow proposals;
     private final Deque<Long> roundTrips = new ArrayDeque<>();
     private volatile long roundTripNanos = -1;
     private volatile long slowUntilNanos;
@@ -37,9 +37,9 @@ public final class PeerLine {
         this.nearNanos = near.toNanos();
         this.slowUntilNanos = clock.getAsLong();
         LongSupplier roundTrip = () -> Math.max(0, roundTripNanos);
-        this.contents = new Window(clock, roundTrip);
-        this.entries = new Window(clock, roundTrip);
-        this.proposals = new Window(clock, roundTrip);
+        this.contents = new CongestionWindow(clock, roundTrip);
+        this.entries = new CongestionWindow(clock, roundTrip);
+        this.proposals = new CongestionWindow(clock, roundTrip);
     }
 
     public synchronized void measured(Duration roundTrip) {
@@ -62,17 +62,17 @@ public final class PeerLine {
     }
 
     /// For the contents that this node fetches from the peer.
-    public Window contents() {
+    public CongestionWindow contents() {
         return contents;
     }
 
     /// For the entries that this node sends to the peer as the leader.
-    public Window entries() {
+    public CongestionWindow entries() {
         return entries;
     }
 
     /// For the proposals that this node sends to the peer as a follower.
-    public Window proposals() {
+    public CongestionWindow proposals() {
         return proposals;
     }
 

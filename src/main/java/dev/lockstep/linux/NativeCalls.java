@@ -30,7 +30,7 @@ public final class NativeCalls {
     private NativeCalls() {}
 
     /// A function of the C library with integer arguments.
-    @SuppressWarnings("restricted") // every native call of this room passes here
+    @SuppressWarnings("restricted") // every native call of this package passes here
     public static MethodHandle function(String name, FunctionDescriptor shape, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), shape, options);

@@ -65,7 +65,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
         IndexRecord after;
         try (file) {
-            after = append(file, item, record.resumed(item.spot(), item.attributes()), by, tail);
+            after = append(file, item, record.resumed(item.diskName(), item.attributes()), by, tail);
         }
         return after != null && record(after, at) ? new StepResult.Done() : new StepResult.Changed(at.path());
     }
@@ -159,10 +159,10 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         if (record == null || now == null || !now.isUnchangedSince(item.stamp())) {
             return new StepResult.Changed(at.path());
         }
-        IndexRecord base = record.resumed(item.spot(), item.attributes());
+        IndexRecord base = record.resumed(item.diskName(), item.attributes());
         Content intended = record.intent().flatMap(IndexRecord.Intent::longer).orElseThrow();
         Entry entry = current.filter(one -> one.content().equals(intended)).orElse(null);
-        if (entry != null && item.beginnings().contains(intended)) {
+        if (entry != null && item.prefixes().contains(intended)) {
             base = base.holding(intended, entry.revision()).with(entry.attributes());
         } else if (intended instanceof Content.File longer
                 && item.content() instanceof Content.File found

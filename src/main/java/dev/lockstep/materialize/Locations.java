@@ -6,24 +6,24 @@ import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Location;
 import dev.lockstep.folder.Stamp;
-import dev.lockstep.index.Spot;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.reconcile.Disk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the path of a [Spot].
+/// Finds the path of a [DiskName].
 public record Locations(Disk disk, FolderRoot folder) {
     /// @return null if a directory above is missing
-    public @Nullable Location of(Spot spot) {
-        RelativePath path = path(spot);
+    public @Nullable Location of(DiskName diskName) {
+        RelativePath path = path(diskName);
         return path == null ? null : new Location(folder, path, true);
     }
 
-    /// Why nothing can be changed at a spot now; null if it can.
-    public @Nullable String obstacle(Spot spot) {
-        boolean isReserved = FolderRoot.RESERVED.contains(spot.name());
-        RelativePath path = isReserved || folder.disks().reason() != null ? path(spot) : null;
+    /// Why nothing can be changed at a disk name now; null if it can.
+    public @Nullable String obstacle(DiskName diskName) {
+        boolean isReserved = FolderRoot.RESERVED.contains(diskName.name());
+        RelativePath path = isReserved || folder.disks().reason() != null ? path(diskName) : null;
         if (path == null) {
             return null;
         }
@@ -33,21 +33,21 @@ public record Locations(Disk disk, FolderRoot folder) {
     }
 
     /// @return null if a directory above is missing
-    public @Nullable RelativePath path(Spot spot) {
-        return disk.path(spot);
+    public @Nullable RelativePath path(DiskName diskName) {
+        return disk.path(diskName);
     }
 
     interface Action {
         StepResult run(Location at) throws IOException;
     }
 
-    /// Runs a step at a spot, and turns a failure into its result.
-    StepResult act(Spot spot, Action action) {
-        Location at = of(spot);
+    /// Runs a step at a disk name, and turns a failure into its result.
+    StepResult act(DiskName diskName, Action action) {
+        Location at = of(diskName);
         if (at == null) {
             return new StepResult.Changed(RelativePath.ROOT);
         }
-        String obstacle = obstacle(spot);
+        String obstacle = obstacle(diskName);
         return obstacle == null ? act(at, action) : new StepResult.Refused(at.path(), obstacle);
     }
 

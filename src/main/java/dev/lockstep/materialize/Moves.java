@@ -9,10 +9,10 @@ import dev.lockstep.folder.Location;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.folder.Renames;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
@@ -36,10 +36,10 @@ record Moves(
         IndexRecord record = index.record(item.inode());
         return record == null
                 ? changed(at)
-                : move(item, Spot.aside(directory, record.id(), name -> observation.at(name) == null), at);
+                : move(item, DiskName.aside(directory, record.id(), name -> observation.at(name) == null), at);
     }
 
-    StepResult move(Item item, Spot to, Location at) throws IOException {
+    StepResult move(Item item, DiskName to, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         Location target = locations.of(to);
         if (record == null || target == null || !isThere(item, at)) {
@@ -50,9 +50,9 @@ record Moves(
             return new StepResult.Refused(target.path(), obstacle);
         }
         if (target.equals(at)) {
-            return missDirectory(item.spot(), to, at);
+            return missDirectory(item.diskName(), to, at);
         }
-        IndexRecord base = record.resumed(item.spot(), item.attributes());
+        IndexRecord base = record.resumed(item.diskName(), item.attributes());
         index.put(base.intending(to, base.attributes()));
         try {
             Renames.move(at, target, () -> staging.removed(item.content(), record, at));
@@ -71,7 +71,7 @@ record Moves(
 
     /// Moves an entry to another disk, which no rename can do: creates a new file there, and makes the old one a
     /// spare, which the next plan removes.
-    private StepResult copy(Item item, IndexRecord old, Spot to, Location at, Location target) throws IOException {
+    private StepResult copy(Item item, IndexRecord old, DiskName to, Location at, Location target) throws IOException {
         if (ReadLease.isOpen(at, item.content())) {
             return new StepResult.Busy(at.path());
         }
@@ -98,7 +98,7 @@ record Moves(
     }
 
     /// Two directories seem to have the same path: one of them is a stale record after a power loss.
-    private StepResult missDirectory(Spot one, Spot other, Location at) {
+    private StepResult missDirectory(DiskName one, DiskName other, Location at) {
         missIfGone(one.directory());
         missIfGone(other.directory());
         return changed(at);
@@ -114,7 +114,7 @@ record Moves(
 
     /// Keeps the old stamp in the record, so that the next scan compares the content: a program may have written
     /// to the file before the rename.
-    private void moved(IndexRecord base, Spot to) {
+    private void moved(IndexRecord base, DiskName to) {
         Inode inode = base.inode().movedTo(to);
         if (!inode.equals(base.inode())) {
             index.remove(base.inode());
@@ -129,48 +129,48 @@ record Moves(
         Item other = exchange.other();
         IndexRecord first = index.record(item.inode());
         IndexRecord second = index.record(other.inode());
-        Location target = locations.of(other.spot());
+        Location target = locations.of(other.diskName());
         if (first == null || second == null || target == null || !isThere(item, at) || !isThere(other, target)) {
             return changed(target == null ? at : target);
         }
         if (target.equals(at)) {
-            return missDirectory(item.spot(), other.spot(), at);
+            return missDirectory(item.diskName(), other.diskName(), at);
         }
         if (exchange.isOtherDeleted() && ReadLease.isOpen(target, other.content())) {
             return new StepResult.Busy(target.path());
         }
-        IndexRecord one = first.resumed(item.spot(), item.attributes());
-        IndexRecord two = second.resumed(other.spot(), other.attributes());
-        index.put(one.intending(other.spot(), one.attributes()));
-        index.put(two.intending(item.spot(), two.attributes()));
+        IndexRecord one = first.resumed(item.diskName(), item.attributes());
+        IndexRecord two = second.resumed(other.diskName(), other.attributes());
+        index.put(one.intending(other.diskName(), one.attributes()));
+        index.put(two.intending(item.diskName(), two.attributes()));
         try {
             at.root().rename(at.path(), target.root(), target.path(), RenameMode.EXCHANGE);
         } catch (FolderException refused) {
             index.put(one);
             index.put(two);
             if (refused.errno() == Errno.OTHER_DEVICE || refused.errno() == Errno.UNSUPPORTED) {
-                return setAside(other, other.spot().directory(), target);
+                return setAside(other, other.diskName().directory(), target);
             }
             throw refused;
         }
         FailPoint.PLACING_MOVED.pass();
         // The last event under the second name is MOVED_FROM, although a file is there.
         target.root().announce(target.path());
-        moved(one, other.spot());
-        moved(two, item.spot());
+        moved(one, other.diskName());
+        moved(two, item.diskName());
         return new StepResult.Done();
     }
 
     /// After a step that did nothing: marks the file as missing if it is not where it was observed.
     void missIfGone(Inode file) {
         Item item = observation.item(file);
-        Location at = item == null ? null : locations.of(item.spot());
+        Location at = item == null ? null : locations.of(item.diskName());
         if (item == null || at == null) {
             return;
         }
         try {
             Stamp now = at.root().stat(at.path());
-            if (now == null || !Inode.of(now, item.spot()).equals(file)) {
+            if (now == null || !Inode.of(now, item.diskName()).equals(file)) {
                 observation.miss(file);
             }
         } catch (IOException unreadable) {

@@ -23,7 +23,7 @@ public sealed interface Change {
     /// copy then, and a grown one is replaced whole.
     default Change withoutMarks() {
         return switch (this) {
-            case Put put -> new Put(put.place(), put.entry(), put.base(), put.content(), put.attributes());
+            case Put put -> new Put(put.entryPath(), put.entry(), put.base(), put.content(), put.attributes());
             case Finish _, Undone _ -> nothing();
             case Conditional(List<Expected> expected, List<Change> changes) ->
                 new Conditional(
@@ -37,7 +37,7 @@ public sealed interface Change {
     /// @param entry the edited entry; empty for a creation
     /// @param base the revision that this folder held; [Revision#NONE] for a creation
     record Put(
-            Place place,
+            EntryPath entryPath,
             Optional<EntryId> entry,
             Revision base,
             Content content,
@@ -48,8 +48,9 @@ public sealed interface Change {
             marks = Set.copyOf(marks);
         }
 
-        public Put(Place place, Optional<EntryId> entry, Revision base, Content content, Attributes attributes) {
-            this(place, entry, base, content, attributes, Set.of());
+        public Put(
+                EntryPath entryPath, Optional<EntryId> entry, Revision base, Content content, Attributes attributes) {
+            this(entryPath, entry, base, content, attributes, Set.of());
         }
     }
 
@@ -67,7 +68,7 @@ public sealed interface Change {
     record Finish(EntryId entry, Revision revision) implements Change {}
 
     /// A version that its node has undone. It gets a line in the history of its name, and changes no entry.
-    record Undone(Place place, Content content, Attributes attributes) implements Change {
+    record Undone(EntryPath entryPath, Content content, Attributes attributes) implements Change {
         public Undone {
             if (content.isDirectory()) {
                 throw new IllegalArgumentException("directories have no history");
@@ -85,17 +86,17 @@ public sealed interface Change {
         }
     }
 
-    record Relocation(EntryId entry, Place to) {}
+    record Relocation(EntryId entry, EntryPath to) {}
 
     /// Deletes an entry that is gone from the folder.
     ///
-    /// @param place where it was; if the entry has been moved meanwhile, it is not deleted
-    record Delete(EntryId entry, Revision base, Place place) implements Change {}
+    /// @param entryPath where it was; if the entry has been moved meanwhile, it is not deleted
+    record Delete(EntryId entry, Revision base, EntryPath entryPath) implements Change {}
 
     /// Removes an ignored entry from the catalog. Every folder keeps its copy.
     ///
     /// @param rules content of the rules file when this was proposed; under other rules nothing happens
-    record Release(EntryId entry, Revision base, Place place, Content.File rules) implements Change {
+    record Release(EntryId entry, Revision base, EntryPath entryPath, Content.File rules) implements Change {
         /// In the root of the folder.
         public static final Name RULES_FILE = Name.of(".lockstepignore");
     }
@@ -120,7 +121,7 @@ public sealed interface Change {
         public Conditional byContentOnly() {
             return new Conditional(
                     expected.stream()
-                            .map(one -> new Expected(one.place(), one.entry(), one.revision()))
+                            .map(one -> new Expected(one.entryPath(), one.entry(), one.revision()))
                             .toList(),
                     changes);
         }
@@ -137,14 +138,14 @@ public sealed interface Change {
         }
     }
 
-    /// The required state of one place.
+    /// The required state of one path.
     ///
-    /// @param entry empty if the place must be free
+    /// @param entry empty if the path must be free
     /// @param revision of the content
     /// @param changed the last change of anything, also of the attributes; empty if only the content matters
-    record Expected(Place place, Optional<EntryId> entry, Revision revision, Optional<Revision> changed) {
-        public Expected(Place place, Optional<EntryId> entry, Revision revision) {
-            this(place, entry, revision, Optional.empty());
+    record Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision, Optional<Revision> changed) {
+        public Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision) {
+            this(entryPath, entry, revision, Optional.empty());
         }
     }
 

@@ -4,11 +4,11 @@ import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.IndexStore;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -95,12 +95,12 @@ final class FirstIndex {
         if (parent == null) {
             return null;
         }
-        Spot spot = new Spot(parent.inode(), held.name());
+        DiskName diskName = new DiskName(parent.inode(), held.name());
         Stamp stamp = completed(held.stamp(), parent.path().child(held.name()));
         return new IndexRecord(
                 held.id(),
-                Inode.of(stamp, spot),
-                spot,
+                Inode.of(stamp, diskName),
+                diskName,
                 held.content(),
                 held.revision(),
                 held.attributes(),

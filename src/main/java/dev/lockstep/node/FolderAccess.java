@@ -2,7 +2,7 @@ package dev.lockstep.node;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
-import dev.lockstep.edit.Fresh;
+import dev.lockstep.edit.NewAttributes;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
@@ -80,18 +80,19 @@ public final class FolderAccess implements AutoCloseable {
     }
 
     /// The attributes that the kernel would give a user's new file at a path, and the missing directories above it.
-    public Fresh ofNew(int user, RelativePath path) {
+    public NewAttributes ofNew(int user, RelativePath path) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             try {
                 Stamp above = machine.statWithLists(inMachine(path.names().subList(0, depth)));
                 if (above != null && above.kind() == Kind.DIRECTORY) {
-                    return new Fresh(users.ofNew(user, Kind.FILE, above), users.ofNew(user, Kind.DIRECTORY, above));
+                    return new NewAttributes(
+                            users.ofNew(user, Kind.FILE, above), users.ofNew(user, Kind.DIRECTORY, above));
                 }
             } catch (FolderException closedOrGone) {
                 // The next directory above it decides.
             }
         }
-        return Fresh.USUAL;
+        return NewAttributes.USUAL;
     }
 
     /// @param revision the requested one, for [Wish#READ] and [Wish#RESTORE]; empty for the default

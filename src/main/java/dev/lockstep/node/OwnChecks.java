@@ -17,7 +17,7 @@ import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.RunningTime;
 import dev.lockstep.verify.FolderAudit;
 import dev.lockstep.verify.OldContentCheck;
-import dev.lockstep.verify.Pace;
+import dev.lockstep.verify.ReadThrottle;
 import dev.lockstep.verify.Scrub;
 import dev.lockstep.verify.SelfCheck;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class OwnChecks implements AutoCloseable {
         this.files = files;
         this.replica = replica;
         this.audit = audit;
-        Pace pace = new Pace(System::nanoTime, this::rest);
+        ReadThrottle pace = new ReadThrottle(System::nanoTime, this::rest);
         this.scrub = new Scrub(index, folder, replica.repairs()::replaceDamaged, pace);
         this.check = new SelfCheck(
                 every,

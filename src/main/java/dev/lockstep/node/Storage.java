@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 record Storage(
         NativeFolderRoot folder,
         NativeFolderRoot home,
-        StagingPlace place,
+        StagingDirectory place,
         MarkerKeeper keeper,
         Durability durability,
         Catalog catalog,
@@ -38,12 +38,12 @@ record Storage(
             LastRun lastRun,
             Consumer<String> tell,
             Consumer<Throwable> failed,
-            OpenParts open)
+            CloseStack open)
             throws StartRefused, IOException {
         NativeFolderRoot folder = open.add(NativeFolderRoot.open(config.folder()));
         NativeFolderRoot home = open.add(NativeFolderRoot.open(directory.path()));
         requireMarker(folder, config);
-        StagingPlace place = StagingPlace.of(config, folder, home);
+        StagingDirectory place = StagingDirectory.of(config, folder, home);
         FolderMarker marker = new FolderMarker(
                 identity.cluster(), config.node(), identity.self().store(), Optional.of(config.state()));
         MarkerKeeper keeper = new MarkerKeeper(marker, folder, place.root(), place.directories());

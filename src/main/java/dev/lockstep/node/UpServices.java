@@ -1,8 +1,8 @@
 package dev.lockstep.node;
 
+import dev.lockstep.cluster.BootstrapAnswers;
 import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.Promotion;
-import dev.lockstep.cluster.Reception;
 import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.transport.PeerPort;
@@ -14,10 +14,10 @@ import java.util.Optional;
 /// seats.
 record UpServices(NodeConfig config, PeerPort port, Consensus consensus) {
     /// @return the loop that waits for a seat; it ends at once on a node that takes none
-    Periodic.Round serve(Reception reception, JoinTerms terms, Promotion promotion) {
+    Periodic.Round serve(BootstrapAnswers reception, JoinTerms terms, Promotion promotion) {
         Seats seats = new Seats(reception.self(), consensus, port);
         if (config.hasKeys()) {
-            port.serve(Reception.PREFIX, reception.service(config.secret(), port));
+            port.serve(BootstrapAnswers.PREFIX, reception.service(config.secret(), port));
             port.serve(Seats.ASK, (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
         }
         if (config.secret().isEmpty() || terms.duty() != JoinTerms.Duty.WRITING_READER) {

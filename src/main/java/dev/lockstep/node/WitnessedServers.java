@@ -5,7 +5,7 @@ import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
-import dev.lockstep.retention.Deposit;
+import dev.lockstep.retention.WitnessStore;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
 import dev.lockstep.verify.Barrier;
@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 /// The servers, as a witness asks them.
 ///
 /// @param questions reach the servers only
-record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog) implements Deposit.Servers {
+record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog)
+        implements WitnessStore.Servers {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     @Override

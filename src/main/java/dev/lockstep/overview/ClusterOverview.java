@@ -69,7 +69,7 @@ public final class ClusterOverview implements AutoCloseable {
     /// Those among them whose call has not failed at once, but has had no answer in time.
     private final Set<NodeId> overdue = new HashSet<>();
 
-    private final Standstills standstills = new Standstills();
+    private final StallDetector standstills = new StallDetector();
     private long burstPlaced;
     private long burstChanges;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class Finding {
     static final String CAN_WAIT = "This can wait until morning.";
 
-    final Tone tone;
+    final Severity tone;
     final String title;
     final List<Verdict.Advice> steps = new ArrayList<>();
 
@@ -33,12 +33,12 @@ final class Finding {
     private final String kind;
     private final String text;
 
-    Finding(String kind, Tone tone, String title, String text) {
+    Finding(String kind, Severity tone, String title, String text) {
         this.kind = kind;
         this.tone = tone;
         this.title = title;
         this.text = text;
-        this.when = tone == Tone.LATER ? CAN_WAIT : null;
+        this.when = tone == Severity.LATER ? CAN_WAIT : null;
     }
 
     Verdict verdict(List<String> also) {

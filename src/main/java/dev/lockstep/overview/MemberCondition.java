@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param why  reason for the tone
 /// @param note further details
-record MemberCondition(Tone tone, String why, @Nullable String note) {
+record MemberCondition(Severity tone, String why, @Nullable String note) {
     private static final int MANY = 1_000;
     private static final long JUST_MILLIS = 600_000;
 
@@ -17,48 +17,52 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
         if (!member.isAnswering()) {
             String since = Words.duration(cluster.nowMillis() - member.heardMillis());
             return new MemberCondition(
-                    Tone.OFF, "no answer for " + since, behind == 0 ? null : Words.count(behind, "change") + " behind");
+                    Severity.OFF,
+                    "no answer for " + since,
+                    behind == 0 ? null : Words.count(behind, "change") + " behind");
         }
         if (cluster.isStalled(member)) {
             return new MemberCondition(
-                    Tone.LATER,
+                    Severity.LATER,
                     "changes wait",
                     "no byte has moved for " + Words.duration(member.motion().stillMillis()));
         }
         if (member.motion().isSlow()) {
-            return new MemberCondition(Tone.BUSY, "slow", "its line or its machine is busy");
+            return new MemberCondition(Severity.BUSY, "slow", "its line or its machine is busy");
         }
         if (!report.getHasQuorum()) {
             String what =
                     report.getPending() == 0 ? "waits" : Words.count(report.getPending(), "change") + " to agree on";
             return new MemberCondition(
-                    Tone.BUSY, what, cluster.hasMajority() ? "no leader yet" : "no majority answers");
+                    Severity.BUSY, what, cluster.hasMajority() ? "no leader yet" : "no majority answers");
         }
         if (member.isFull()) {
-            return new MemberCondition(Tone.LATER, "disk full", entries(report.getToPlace()) + " wait");
+            return new MemberCondition(Severity.LATER, "disk full", entries(report.getToPlace()) + " wait");
         }
         if (member.isNearlyFull()) {
-            return new MemberCondition(Tone.LATER, "disk nearly full", Words.bytes(report.getFreeBytes()) + " free");
+            return new MemberCondition(
+                    Severity.LATER, "disk nearly full", Words.bytes(report.getFreeBytes()) + " free");
         }
         if (member.hasLoosePlace()) {
-            return new MemberCondition(Tone.LATER, Words.count(report.getLoosePlaces(), "loose place"), null);
+            return new MemberCondition(Severity.LATER, Words.count(report.getLoosePlaces(), "loose place"), null);
         }
         if (member.isHalted()) {
             return new MemberCondition(
-                    Tone.LATER,
+                    Severity.LATER,
                     "deletions halted",
                     report.getMissing() == 0 ? report.getDeletionsHalted() : entries(report.getMissing()) + " missing");
         }
         if (member.isRefused()) {
             return new MemberCondition(
-                    Tone.LATER, entries(report.getRefused()) + " cannot be placed", report.getRefusal());
+                    Severity.LATER, entries(report.getRefused()) + " cannot be placed", report.getRefusal());
         }
         if (member.hearsLate()) {
-            return new MemberCondition(Tone.LATER, "finds some changes late", report.getWatchProblem());
+            return new MemberCondition(Severity.LATER, "finds some changes late", report.getWatchProblem());
         }
         if (report.getFailingHooksCount() > 0) {
             String names = String.join(", ", report.getFailingHooksList());
-            return new MemberCondition(Tone.LATER, "a hook fails", names + "; lockstep hooks on that server says why");
+            return new MemberCondition(
+                    Severity.LATER, "a hook fails", names + "; lockstep hooks on that server says why");
         }
         return working(member, cluster, behind);
     }
@@ -67,18 +71,18 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
         Wire.NodeReport report = member.report();
         if (member.isFindingMore()) {
             return new MemberCondition(
-                    Tone.BUSY,
+                    Severity.BUSY,
                     "reading its folder",
                     report.getPending() == 0
                             ? null
                             : "at least " + Words.count(report.getPending(), "change") + " to propose");
         }
         if (report.getPending() > MANY) {
-            return new MemberCondition(Tone.BUSY, Words.count(report.getPending(), "change") + " to propose", null);
+            return new MemberCondition(Severity.BUSY, Words.count(report.getPending(), "change") + " to propose", null);
         }
         if (report.getToPlace() > MANY && member.pace().entries() > 0) {
             return new MemberCondition(
-                    Tone.BUSY,
+                    Severity.BUSY,
                     "placing " + Words.count(member.pace().entries(), "file") + " a second",
                     Words.digits(report.getToPlace()) + " left");
         }
@@ -88,21 +92,21 @@ record MemberCondition(Tone tone, String why, @Nullable String note) {
                     ? entries(report.getToPlace()) + " to place"
                     : Words.count(behind, "change") + " behind";
             return new MemberCondition(
-                    Tone.BUSY, why, upMillis < JUST_MILLIS ? "started " + Words.duration(upMillis) + " ago" : null);
+                    Severity.BUSY, why, upMillis < JUST_MILLIS ? "started " + Words.duration(upMillis) + " ago" : null);
         }
         if (!member.votes() && !cluster.isReader(member)) {
-            return new MemberCondition(Tone.BUSY, "joining", null);
+            return new MemberCondition(Severity.BUSY, "joining", null);
         }
         if (member.isInStep(cluster.committed())) {
             return new MemberCondition(
-                    Tone.OK,
+                    Severity.OK,
                     "in step",
                     cluster.isWitness(member)
                             ? "a witness: votes, and has no folder"
                             : cluster.isReader(member) ? "a reader: never votes" : null);
         }
         long left = Math.max(behind, member.left());
-        return new MemberCondition(Tone.OK, "at work", left == 0 ? null : Words.count(left, "change") + " left");
+        return new MemberCondition(Severity.OK, "at work", left == 0 ? null : Words.count(left, "change") + " left");
     }
 
     static String entries(long count) {

@@ -30,7 +30,7 @@ final class StorageFindings {
     private static Finding noHolder(MemberFacts member) {
         Finding draft = new Finding(
                 "lost",
-                Tone.LATER,
+                Severity.LATER,
                 "No server has the bytes of " + Words.count(member.report().getNoHolders(), "file") + ".",
                 "Only servers that are no members any more had them. All other files are replicated as usual.");
         draft.node = member.node();
@@ -48,7 +48,7 @@ final class StorageFindings {
         long count = facts.tooFewHolders();
         Finding draft = new Finding(
                 "holders",
-                isLasting ? Tone.LATER : Tone.BUSY,
+                isLasting ? Severity.LATER : Severity.BUSY,
                 Words.count(count, "version") + (count == 1 ? " of a file is" : " of files are")
                         + " on too few servers.",
                 "The servers copy until a majority holds each. Until then, the loss of one disk may take the last copy.");
@@ -64,7 +64,7 @@ final class StorageFindings {
         long count = member.report().getNoRoom();
         Finding draft = new Finding(
                 "full",
-                Tone.LATER,
+                Severity.LATER,
                 Words.count(count, "file") + " on " + member.node() + (count == 1 ? " waits" : " wait") + " for room.",
                 "Until a majority of the servers can store it, a file is on its own server only. The reason: "
                         + member.report().getNoRoomReason() + ".");
@@ -78,7 +78,7 @@ final class StorageFindings {
         Wire.NodeReport report = member.report();
         Finding draft = new Finding(
                 "full",
-                Tone.LATER,
+                Severity.LATER,
                 "The disk of " + member.node() + " is full.",
                 MemberCondition.entries(report.getToPlace())
                         + " cannot be placed there. The other nodes have them, and " + member.node()
@@ -91,7 +91,7 @@ final class StorageFindings {
     private static Finding nearlyFull(MemberFacts member, ClusterFacts facts) {
         Finding draft = new Finding(
                 "full",
-                Tone.LATER,
+                Severity.LATER,
                 "The disk of " + member.node() + " is nearly full.",
                 Words.bytes(member.report().getFreeBytes())
                         + (facts.isWitness(member)

@@ -56,13 +56,13 @@ public record Verdict(
         facts.misfits()
                 .forEach(why -> found.add(new Finding(
                         misfit,
-                        Tone.NOW,
+                        Severity.NOW,
                         why + ".",
                         "Before the upgrade these two exchange nothing. Nothing is lost.")));
         if (facts.voters() == 0) {
             found.add(new Finding(
                     "behind",
-                    Tone.BUSY,
+                    Severity.BUSY,
                     facts.node() + " is joining the cluster.",
                     "It has not received the list of members yet. Its log says why, if that lasts."));
         } else if (!facts.hasMajority()) {
@@ -88,7 +88,7 @@ public record Verdict(
         // The sort is stable: among equally urgent findings the first one wins.
         found.sort(Comparator.comparing((Finding draft) -> draft.tone).reversed());
         List<String> also = new ArrayList<>();
-        found.stream().skip(1).filter(draft -> draft.tone != Tone.OK).forEach(draft -> also.add(draft.title));
+        found.stream().skip(1).filter(draft -> draft.tone != Severity.OK).forEach(draft -> also.add(draft.title));
         if (!all.readers().isEmpty()) {
             also.add(readers(all));
         }
@@ -117,7 +117,7 @@ public record Verdict(
                 facts.those(member -> member.votes() && !member.isAnswering()).getFirst();
         Finding draft = new Finding(
                 "minority",
-                Tone.LATER,
+                Severity.LATER,
                 away.node() + " is away. Work on; this server keeps the changes for it.",
                 "Until it is back, new files are on this server only, and history, hooks and uploads over HTTP wait.");
         draft.when = "Bring it back soon.";
@@ -134,7 +134,7 @@ public record Verdict(
         List<MemberFacts> silent = facts.those(member -> member.votes() && !member.isAnswering());
         Finding draft = new Finding(
                 "minority",
-                Tone.NOW,
+                Severity.NOW,
                 "Changes wait: " + answering + " of " + facts.voters() + " nodes answer" + (answering == 1 ? "s" : "")
                         + ", " + facts.majority() + " are needed.",
                 "Files can be read and saved on every node as usual. What is saved now is agreed as soon as "
@@ -171,7 +171,7 @@ public record Verdict(
                 : "The other " + Words.number(facts.answeringVoters()) + " go on";
         Finding draft = new Finding(
                 "down",
-                silentMillis < RESTART_MILLIS ? Tone.BUSY : Tone.LATER,
+                silentMillis < RESTART_MILLIS ? Severity.BUSY : Severity.LATER,
                 names + (isOne ? " has" : " have") + " not answered for " + Words.duration(silentMillis) + ".",
                 others
                         + (facts.spare() == 0 || !facts.areAllHeld()
@@ -183,7 +183,7 @@ public record Verdict(
                                 : " bring themselves up to date when they are back."));
         draft.since = first.heardMillis();
         draft.node = isOne ? first.node() : null;
-        if (draft.tone == Tone.LATER) {
+        if (draft.tone == Severity.LATER) {
             draft.when = facts.spare() == 0
                     ? "No other node may fail until " + (isOne ? names + " is" : "they are") + " back."
                     : Finding.CAN_WAIT;
@@ -205,7 +205,7 @@ public record Verdict(
     private static Finding loose(MemberFacts member, ClusterFacts facts) {
         Finding draft = new Finding(
                 "place",
-                Tone.LATER,
+                Severity.LATER,
                 "A place on " + member.node() + " has come loose.",
                 "Its directory is not in the folder, so it neither sends nor receives changes.");
         draft.node = member.node();
@@ -219,7 +219,7 @@ public record Verdict(
         boolean isMissing = report.getMissing() > 0;
         Finding draft = new Finding(
                 "halted",
-                Tone.LATER,
+                Severity.LATER,
                 isMissing
                         ? member.node() + " misses " + Words.digits(report.getMissing()) + " of its "
                                 + Words.count(Math.max(report.getMissing(), report.getEntries()), "file") + "."
@@ -254,7 +254,7 @@ public record Verdict(
         Wire.NodeReport report = member.report();
         Finding draft = new Finding(
                 "stuck",
-                Tone.LATER,
+                Severity.LATER,
                 MemberCondition.entries(report.getRefused()) + " cannot be placed on " + member.node() + ".",
                 "The other nodes have them. The reason: " + report.getRefusal() + ".");
         draft.node = member.node();
@@ -266,7 +266,7 @@ public record Verdict(
         String problem = member.report().getWatchProblem();
         Finding draft = new Finding(
                 "watch",
-                Tone.LATER,
+                Severity.LATER,
                 member.node() + " finds some changes late.",
                 "What is changed in its folder reaches the other nodes within a minute instead of at once.");
         draft.node = member.node();
@@ -284,7 +284,7 @@ public record Verdict(
         long millis = member.motion().stillMillis();
         Finding draft = new Finding(
                 "stalled",
-                Tone.LATER,
+                Severity.LATER,
                 "Changes wait on " + member.node() + ": no byte has moved for " + Words.duration(millis) + ".",
                 "The node is connected, but files do not get through. Often a tunnel loses large packets.");
         draft.node = member.node();
@@ -308,7 +308,7 @@ public record Verdict(
         if (!facts.hasQuorum()) {
             found.add(new Finding(
                     "behind",
-                    Tone.BUSY,
+                    Severity.BUSY,
                     "The nodes are choosing a leader. Nothing to do.",
                     "Changes wait for a moment and go on by themselves."));
         } else if (!facts.those(MemberFacts::isFindingMore).isEmpty()) {
@@ -327,7 +327,7 @@ public record Verdict(
         List<MemberFacts> reading = facts.those(MemberFacts::isFindingMore);
         return new Finding(
                 "burst",
-                Tone.BUSY,
+                Severity.BUSY,
                 (facts.left() == 0
                                 ? "More changes may be"
                                 : "At least " + Words.count(facts.left(), "change")
@@ -350,7 +350,7 @@ public record Verdict(
         long pace = slowest.pace().entries();
         Finding draft = new Finding(
                 "burst",
-                Tone.BUSY,
+                Severity.BUSY,
                 Words.count(total, "change") + " are on their way. Nothing to do.",
                 from + Words.digits(total - left) + " are on every node"
                         + (pace == 0
@@ -377,7 +377,7 @@ public record Verdict(
                 : ": about " + Words.duration(1000 * lacking / last.pace().commits()) + ".";
         Finding draft = new Finding(
                 "behind",
-                Tone.BUSY,
+                Severity.BUSY,
                 Words.list(names(behind)) + (isOne ? " is" : " are") + " catching up. Nothing to do.",
                 (isOne ? "It" : last.node())
                         + (upMillis < JUST_MILLIS ? " was started " + Words.duration(upMillis) + " ago and " : " ")
@@ -394,7 +394,7 @@ public record Verdict(
         if (facts.witness().isPresent() && voters > 2) {
             return new Finding(
                     "well",
-                    Tone.OK,
+                    Severity.OK,
                     (voters - 1) + " servers and a witness"
                             + (facts.isSameEverywhere() ? " are in step." : sameness(facts)),
                     MemberCondition.entries(facts.entries()) + ", " + Words.bytes(facts.fileBytes()) + ". "
@@ -404,7 +404,7 @@ public record Verdict(
         if (facts.entries() == 0 && facts.isSameEverywhere()) {
             Finding draft = new Finding(
                     "first",
-                    Tone.OK,
+                    Severity.OK,
                     all + (voters == 1 ? " is" : " are") + " ready, and the folder is empty.",
                     voters == 1
                             ? "Save files in " + facts.folder() + ", and let other nodes in."
@@ -420,7 +420,7 @@ public record Verdict(
         if (voters <= 2) {
             Finding draft = new Finding(
                     "alone",
-                    Tone.OK,
+                    Severity.OK,
                     voters == 1
                             ? facts.node() + " is the only node."
                             : facts.witness().isPresent()
@@ -435,7 +435,7 @@ public record Verdict(
         }
         int spare = facts.spare();
         return new Finding(
-                "well", Tone.OK, all + sameness(facts), size + mayFail(facts, spare == 1 ? " node" : " nodes"));
+                "well", Severity.OK, all + sameness(facts), size + mayFail(facts, spare == 1 ? " node" : " nodes"));
     }
 
     private static String mayFail(ClusterFacts facts, String nodes) {

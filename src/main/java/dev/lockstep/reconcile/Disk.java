@@ -1,7 +1,7 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.RelativePath;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +12,13 @@ public interface Disk {
     Item item(Inode inode);
 
     @Nullable
-    Item at(Spot spot);
+    Item at(DiskName diskName);
 
     Collection<Item> children(Inode directory);
 
     /// @return null if a directory above is missing
     @Nullable
-    RelativePath path(Spot spot);
+    RelativePath path(DiskName diskName);
 
     /// Whether every directory was scanned after its last event. If not, a file that seems to be missing may be
     /// elsewhere, and directories may seem to contain each other: only content, attributes and new names are

@@ -1,8 +1,8 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Content;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.Set;
 public final class ProposedFiles {
     /// The number of undecided changes of each file and each name.
     private final Map<Inode, Integer> files = new HashMap<>();
-    private final Map<Spot, Integer> names = new HashMap<>();
+    private final Map<DiskName, Integer> names = new HashMap<>();
 
     private final Map<Inode, IndexRecord> last = new HashMap<>();
 
@@ -36,7 +36,7 @@ public final class ProposedFiles {
     private void count(List<IndexRecord> records, int by) {
         for (IndexRecord agreed : records) {
             files.merge(agreed.inode(), by, (before, more) -> before + more == 0 ? null : before + more);
-            names.merge(agreed.spot(), by, (before, more) -> before + more == 0 ? null : before + more);
+            names.merge(agreed.diskName(), by, (before, more) -> before + more == 0 ? null : before + more);
         }
     }
 
@@ -48,7 +48,7 @@ public final class ProposedFiles {
         return files.containsKey(file);
     }
 
-    public boolean contains(Spot name) {
+    public boolean contains(DiskName name) {
         return names.containsKey(name);
     }
 
@@ -66,7 +66,7 @@ public final class ProposedFiles {
         return files.keySet();
     }
 
-    public Set<Spot> names() {
+    public Set<DiskName> names() {
         return names.keySet();
     }
 }

@@ -16,7 +16,7 @@ record SavedOver(Trees trees) {
         List<Step> replaced = new ArrayList<>();
         for (Inode file : trees.disk().areRenamesKnown() ? files : Set.<Inode>of()) {
             Item item = trees.disk().item(file);
-            IndexRecord before = item == null ? null : trees.index().at(item.spot());
+            IndexRecord before = item == null ? null : trees.index().at(item.diskName());
             if (item != null
                     && isCertain(item)
                     && before != null
@@ -34,13 +34,13 @@ record SavedOver(Trees trees) {
     /// Whether the file has no entry, or was renamed over another one and left its own name free.
     private boolean isNewOrSavedOver(IndexRecord before, Item item) {
         IndexRecord own = trees.index().record(item.inode());
-        Entry agreed = trees.entryAt(item.spot());
+        Entry agreed = trees.entryAt(item.diskName());
         return own == null
                 || (!item.content().isDirectory()
                         && trees.disk().item(before.inode()) == null
                         && !trees.isPlaceAgreed(item)
-                        && !Rotation.is(own.spot().name(), item.spot().name())
-                        && trees.disk().at(own.spot()) == null
+                        && !Rotation.is(own.diskName().name(), item.diskName().name())
+                        && trees.disk().at(own.diskName()) == null
                         && agreed != null
                         && agreed.id().equals(before.id()));
     }
@@ -50,10 +50,11 @@ record SavedOver(Trees trees) {
         Item item = trees.disk().item(record.inode());
         return item == null
                 || (!item.content().isDirectory()
-                        && !item.spot().equals(record.spot())
-                        && !Rotation.is(record.spot().name(), item.spot().name())
-                        && trees.index().at(item.spot()) == null
-                        && trees.entryAt(item.spot()) == null);
+                        && !item.diskName().equals(record.diskName())
+                        && !Rotation.is(
+                                record.diskName().name(), item.diskName().name())
+                        && trees.index().at(item.diskName()) == null
+                        && trees.entryAt(item.diskName()) == null);
     }
 
     /// A new file need not wait until all others are read, which may take long.

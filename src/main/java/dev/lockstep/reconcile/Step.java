@@ -1,8 +1,8 @@
 package dev.lockstep.reconcile;
 
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
@@ -42,7 +42,7 @@ public sealed interface Step {
     }
 
     /// Create a file, symlink or directory under a free name.
-    record Create(Entry entry, Spot to) implements Step {}
+    record Create(Entry entry, DiskName to) implements Step {}
 
     /// Replace a file by another revision, or append to it. Replacing and [Remove] wait while a program
     /// has the file open for writing.
@@ -56,13 +56,13 @@ public sealed interface Step {
     record Resume(Item item, Optional<Entry> current) implements OnItem {}
 
     /// Rename to a free name.
-    record Move(Item item, Spot to) implements OnItem {}
+    record Move(Item item, DiskName to) implements OnItem {}
 
     /// Exchange two names atomically. If the other file is to be removed next, this waits while a program has it
     /// open for writing.
     record Exchange(Item item, Item other, boolean isOtherDeleted) implements OnItem {}
 
-    /// Rename to [Spot#aside] until the right name is free.
+    /// Rename to [DiskName#aside] until the right name is free.
     record SetAside(Item item, Inode directory) implements OnItem {}
 
     record SetAttributes(Item item, Attributes to) implements OnItem {}

@@ -2,14 +2,14 @@ package dev.lockstep.reconcile;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.ignore.GeneratedFiles;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.Place;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Rotation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -40,30 +40,30 @@ record Trees(
 
     /// The entry's place on this disk; null while its directory is missing.
     @Nullable
-    Spot target(Entry entry) {
+    DiskName target(Entry entry) {
         if (entry.parent().equals(EntryId.ROOT)) {
-            return new Spot(Inode.ROOT, entry.name());
+            return new DiskName(Inode.ROOT, entry.name());
         }
         IndexRecord parent = index.main(entry.parent());
-        return parent == null || disk.item(parent.inode()) == null ? null : new Spot(parent.inode(), entry.name());
+        return parent == null || disk.item(parent.inode()) == null ? null : new DiskName(parent.inode(), entry.name());
     }
 
     /// The entry that has this name in the catalog.
     @Nullable
-    Entry entryAt(Spot spot) {
-        IndexRecord directory = index.record(spot.directory());
-        if (spot.directory().equals(Inode.ROOT)) {
-            return catalog.child(EntryId.ROOT, spot.name());
+    Entry entryAt(DiskName diskName) {
+        IndexRecord directory = index.record(diskName.directory());
+        if (diskName.directory().equals(Inode.ROOT)) {
+            return catalog.child(EntryId.ROOT, diskName.name());
         }
-        return directory == null ? null : catalog.child(directory.id(), spot.name());
+        return directory == null ? null : catalog.child(directory.id(), diskName.name());
     }
 
     /// Whether the first version in the log wins, without a conflict copy.
     boolean isGenerated(Item item) {
         return generated.contains(
-                place(item.spot()).path(),
+                entryPath(item.diskName()).path(),
                 item.content(),
-                name -> disk.at(new Spot(item.spot().directory(), name)) != null);
+                name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }
 
     /// Whether the entry's file has only grown in place since the recorded revision.
@@ -81,7 +81,7 @@ record Trees(
         return entry != null
                 && item.content() instanceof Content.File
                 && target(entry) != null
-                && Rotation.is(item.spot().name(), entry.name());
+                && Rotation.is(item.diskName().name(), entry.name());
     }
 
     boolean isAlive(Item item) {
@@ -94,11 +94,11 @@ record Trees(
         IndexRecord record = index.record(item.inode());
         return record != null
                 && !undecided.contains(item.inode())
-                && resumed(record, item).spot().equals(item.spot());
+                && resumed(record, item).diskName().equals(item.diskName());
     }
 
     /// Whether no change by a user waits to be proposed or decided. Until then the file must not move: the
-    /// proposal names its place.
+    /// proposal names its path.
     boolean isUntouched(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -109,7 +109,7 @@ record Trees(
     }
 
     static IndexRecord resumed(IndexRecord record, Item item) {
-        return record.resumed(item.spot(), item.attributes());
+        return record.resumed(item.diskName(), item.attributes());
     }
 
     // --- directories above ---
@@ -117,21 +117,21 @@ record Trees(
     /// The directories above a name, innermost first, up to the folder itself. The list ends early if a directory
     /// was not scanned yet, or if two seem to contain each other because one of them was renamed between their
     /// scans.
-    SequencedSet<Inode> above(Spot spot) {
-        SequencedSet<Inode> known = paths.get(spot.directory());
+    SequencedSet<Inode> above(DiskName diskName) {
+        SequencedSet<Inode> known = paths.get(diskName.directory());
         if (known != null) {
             return known;
         }
         SequencedSet<Inode> above = new LinkedHashSet<>();
-        for (Spot at = spot; at != null && above.add(at.directory()); ) {
-            at = spotOf(at.directory());
+        for (DiskName at = diskName; at != null && above.add(at.directory()); ) {
+            at = diskNameOf(at.directory());
         }
-        paths.put(spot.directory(), above);
+        paths.put(diskName.directory(), above);
         return above;
     }
 
-    boolean isReachable(Spot spot) {
-        return above(spot).getLast().equals(Inode.ROOT);
+    boolean isReachable(DiskName diskName) {
+        return above(diskName).getLast().equals(Inode.ROOT);
     }
 
     /// Whether a proposal is under way that needs the directory.
@@ -140,8 +140,8 @@ record Trees(
     }
 
     /// Whether a directory above has a proposal under way.
-    boolean isBelowUndecided(Spot spot) {
-        for (Inode directory : above(spot)) {
+    boolean isBelowUndecided(DiskName diskName) {
+        for (Inode directory : above(diskName)) {
             if (undecided.contains(directory)) {
                 return true;
             }
@@ -149,26 +149,26 @@ record Trees(
         return false;
     }
 
-    boolean isWithin(Spot spot, Item directory) {
-        return above(spot).contains(directory.inode());
+    boolean isWithin(DiskName diskName, Item directory) {
+        return above(diskName).contains(directory.inode());
     }
 
     /// The place in the catalog's form: directories are named by entry, so that a move of one does not matter.
-    Place place(Spot spot) {
-        List<Place.Ancestor> ancestors = new ArrayList<>();
-        for (Inode directory : above(spot)) {
-            Spot at = spotOf(directory);
+    EntryPath entryPath(DiskName diskName) {
+        List<EntryPath.Ancestor> ancestors = new ArrayList<>();
+        for (Inode directory : above(diskName)) {
+            DiskName at = diskNameOf(directory);
             IndexRecord record = index.record(directory);
             if (at != null) {
-                ancestors.addFirst(new Place.Ancestor(record == null ? EntryId.ROOT : record.id(), at.name()));
+                ancestors.addFirst(new EntryPath.Ancestor(record == null ? EntryId.ROOT : record.id(), at.name()));
             }
         }
-        return new Place(ancestors, spot.name());
+        return new EntryPath(ancestors, diskName.name());
     }
 
-    private @Nullable Spot spotOf(Inode directory) {
+    private @Nullable DiskName diskNameOf(Inode directory) {
         Item item = disk.item(directory);
         IndexRecord record = index.record(directory);
-        return item != null ? item.spot() : record == null ? null : record.spot();
+        return item != null ? item.diskName() : record == null ? null : record.diskName();
     }
 }

@@ -89,7 +89,7 @@ final class AfterPowerLoss {
         Map<Item, RelativePath> unread = new HashMap<>();
         for (Inode inode : isReading ? Set.<Inode>of() : dirty.files()) {
             Item item = observation.item(inode);
-            RelativePath path = item == null || !isDoubtful(item) ? null : locations.path(item.spot());
+            RelativePath path = item == null || !isDoubtful(item) ? null : locations.path(item.diskName());
             // Once for each file: a program may be writing to it all the time.
             if (path != null && read.add(inode)) {
                 unread.put(item, path);
@@ -172,7 +172,7 @@ final class AfterPowerLoss {
     /// Removes the record of a missing file that the loss may have taken: its entry or its directory has changed
     /// since the last sync point.
     private void forgetIfLost(IndexRecord record) {
-        Item next = observation.at(record.spot());
+        Item next = observation.at(record.diskName());
         if (next != null
                 && next.content() instanceof Content.File
                 && record.content() instanceof Content.File
@@ -188,7 +188,7 @@ final class AfterPowerLoss {
     }
 
     private boolean isDirectoryTouched(IndexRecord record) {
-        RelativePath path = locations.path(record.spot());
+        RelativePath path = locations.path(record.diskName());
         try {
             return path == null || isTouched(folder.stat(path.parent()));
         } catch (IOException unreadable) {
@@ -197,7 +197,7 @@ final class AfterPowerLoss {
     }
 
     private void settle(Item item, @Nullable IndexRecord record) {
-        RelativePath path = locations.path(item.spot());
+        RelativePath path = locations.path(item.diskName());
         if (path == null) {
             return;
         }

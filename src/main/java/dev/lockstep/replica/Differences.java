@@ -66,7 +66,7 @@ final class Differences {
                 && record.revision().equals(entry.revision())
                 && record.content().equals(entry.content())
                 && record.attributes().equals(entry.attributes())
-                && record.spot().name().equals(entry.name())
-                && record.spot().directory().equals(directory);
+                && record.diskName().name().equals(entry.name())
+                && record.diskName().directory().equals(directory);
     }
 }

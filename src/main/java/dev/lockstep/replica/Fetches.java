@@ -39,7 +39,7 @@ final class Fetches {
 
     private final ContentStore contents;
     private final PeerContents peers;
-    private final Attempts attempts;
+    private final StepRetries attempts;
     private final Background background;
 
     private final Map<Content.File, Wanted> waiting = new HashMap<>();
@@ -51,10 +51,10 @@ final class Fetches {
     private long smallBytes;
     private long handledIndex;
 
-    /// @param subjects of [Attempts]
+    /// @param subjects of [StepRetries]
     private record Wanted(RelativePath path, Set<Object> subjects) {}
 
-    Fetches(ContentStore contents, PeerContents peers, Attempts attempts, Background background) {
+    Fetches(ContentStore contents, PeerContents peers, StepRetries attempts, Background background) {
         this.contents = contents;
         this.peers = peers;
         this.attempts = attempts;

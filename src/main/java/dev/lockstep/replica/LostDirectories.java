@@ -49,7 +49,7 @@ final class LostDirectories {
         Deque<Item> unknown = new ArrayDeque<>();
         for (Item at = directory;
                 at != null && index.record(at.inode()) == null && isDoubtful.test(at);
-                at = observation.item(at.spot().directory())) {
+                at = observation.item(at.diskName().directory())) {
             unknown.push(at);
         }
         for (Item item : unknown) {
@@ -63,12 +63,12 @@ final class LostDirectories {
     }
 
     private @Nullable EntryId entryOf(Item item) {
-        IndexRecord above = index.record(item.spot().directory());
-        if (above == null && !item.spot().directory().equals(Inode.ROOT)) {
+        IndexRecord above = index.record(item.diskName().directory());
+        if (above == null && !item.diskName().directory().equals(Inode.ROOT)) {
             return null;
         }
-        Child child =
-                new Child(above == null ? EntryId.ROOT : above.id(), item.spot().name());
+        Child child = new Child(
+                above == null ? EntryId.ROOT : above.id(), item.diskName().name());
         Entry live = catalog.read(view -> view.child(child.parent(), child.name()));
         if (live != null && live.content().isDirectory()) {
             return live.id();

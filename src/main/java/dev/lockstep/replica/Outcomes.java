@@ -1,11 +1,11 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.ProposalRecord;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
@@ -25,12 +25,12 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             return Optional.empty();
         }
         IndexRecord agreed = part.agreed().getFirst();
-        IndexRecord directory = index.record(agreed.spot().directory());
+        IndexRecord directory = index.record(agreed.diskName().directory());
         EntryId parent = directory == null ? EntryId.ROOT : directory.id();
-        boolean isReachable = directory != null || agreed.spot().directory().equals(Inode.ROOT);
+        boolean isReachable = directory != null || agreed.diskName().directory().equals(Inode.ROOT);
         Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
                 ? view.entry(agreed.id())
-                : isReachable ? view.child(parent, agreed.spot().name()) : null);
+                : isReachable ? view.child(parent, agreed.diskName().name()) : null);
         return entry != null && entry.content().equals(agreed.content())
                 ? Optional.of(new Outcome.Accepted(entry.id(), entry.revision()))
                 : Optional.empty();
@@ -46,7 +46,7 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
 
     private void put(IndexRecord record) {
         Item now = observation.item(record.inode());
-        if (now == null || !now.spot().equals(record.spot())) {
+        if (now == null || !now.diskName().equals(record.diskName())) {
             index.putMissing(record);
         } else {
             // Reaches the disk together with the end of the proposal.
@@ -82,7 +82,7 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             // A lock file that was refused has no entry.
             if (part.kind() == ProposalRecord.Effect.PUT && !entry.equals(EntryId.ROOT)) {
                 put(agreed.being(entry, revision, isSpare));
-                recordDirectories(agreed.spot(), entry);
+                recordDirectories(agreed.diskName(), entry);
             } else if (isEntry) {
                 put(agreed);
             } else {
@@ -93,8 +93,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
 
     /// For a new file whose directories were deleted meanwhile, the catalog has created them again. If a user has
     /// deleted them here, too, their records get the new entries, so that these are deleted as well.
-    private void recordDirectories(Spot spot, EntryId file) {
-        IndexRecord directory = index.record(spot.directory());
+    private void recordDirectories(DiskName diskName, EntryId file) {
+        IndexRecord directory = index.record(diskName.directory());
         if (directory == null || observation.item(directory.inode()) != null) {
             return;
         }
@@ -108,7 +108,7 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             }
             index.putMissing(directory.being(parent, below.revision(), false));
             backlog.changed(directory);
-            directory = index.record(directory.spot().directory());
+            directory = index.record(directory.diskName().directory());
         }
     }
 

@@ -28,7 +28,7 @@ final class OwnerSwitch implements TurnTaker {
         isDone = true;
         for (Inode inode : observation.differing()) {
             Item item = observation.item(inode);
-            if (item != null && index.record(inode) == null && index.at(item.spot()) == null) {
+            if (item != null && index.record(inode) == null && index.at(item.diskName()) == null) {
                 observation.see(item.with(owners.attributesOf(item.stamp(), null, null)));
             }
         }

@@ -1,6 +1,6 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.index.Spot;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
@@ -95,12 +95,12 @@ final class PlacingOrder {
         }
 
         /// Whether the entry has to wait for an earlier one.
-        boolean holds(Entry entry, Spot spot, boolean isNew) {
+        boolean holds(Entry entry, DiskName diskName, boolean isNew) {
             while (!ofOtherBatches.isEmpty()
                     && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
                 precede(ofOtherBatches.removeFirst());
             }
-            Late now = earlier.isEmpty() && !isComparing ? null : late(entry, spot);
+            Late now = earlier.isEmpty() && !isComparing ? null : late(entry, diskName);
             if (now == null) {
                 return false;
             }
@@ -125,20 +125,20 @@ final class PlacingOrder {
         }
 
         /// The content of the entry is not here yet.
-        void lacks(Entry entry, Spot spot) {
-            Late now = late(entry, spot);
+        void lacks(Entry entry, DiskName diskName) {
+            Late now = late(entry, diskName);
             if (now != null) {
                 add(now);
             }
         }
 
         /// @return null if the entry is in no order: a node that lacks more than one batch would place it much later
-        private @Nullable Late late(Entry entry, Spot spot) {
+        private @Nullable Late late(Entry entry, DiskName diskName) {
             Backlog.Since since = backlog.since(entry.id());
             Late known = before.get(entry.id());
             RelativePath path = since == null && backlog.dirty().entries().size() > CommitIntake.CHANGES_MAX
                     ? null
-                    : locations.path(spot);
+                    : locations.path(diskName);
             long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
             return path == null
                     ? null

@@ -76,7 +76,7 @@ final class Rescans implements TurnTaker {
             return;
         }
         index.forEach(record -> {
-            if (!record.equals(index.at(record.spot()))) {
+            if (!record.equals(index.at(record.diskName()))) {
                 // After the loss there may be records of two files that had the same name one after the other.
                 observation.miss(record.inode());
             }

@@ -42,7 +42,7 @@ record SubtreeFiles(
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);
         IndexRecord record = index.record(file);
-        return (item == null ? Optional.<RelativePath>empty() : within(locations.path(item.spot()), subtree))
+        return (item == null ? Optional.<RelativePath>empty() : within(locations.path(item.diskName()), subtree))
                 .or(() -> record == null ? Optional.empty() : path(record, subtree))
                 .or(() -> proposals.agreed(file).flatMap(agreed -> path(agreed, subtree)));
     }
@@ -66,7 +66,7 @@ record SubtreeFiles(
 
     /// A record has two paths while the rename of a directory above is undecided.
     private Optional<RelativePath> path(IndexRecord record, Subtree subtree) {
-        return within(index.path(record), subtree).or(() -> within(locations.path(record.spot()), subtree));
+        return within(index.path(record), subtree).or(() -> within(locations.path(record.diskName()), subtree));
     }
 
     private static Optional<RelativePath> within(@Nullable RelativePath path, Subtree subtree) {

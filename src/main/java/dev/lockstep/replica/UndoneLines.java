@@ -111,7 +111,7 @@ final class UndoneLines implements TurnTaker {
 
     /// The last run may have ended between the commit of a line and its removal from the queue.
     private boolean isRecorded(Change.Undone change) {
-        return parts.catalog().read(view -> view.history(change.place().path(), NameHistory.RECORDS_MAX)).stream()
+        return parts.catalog().read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
                         && line.by().node().equals(parts.node()))
                 .flatMap(line -> line.state().stream())

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Removes old contents from this node if they exceed the retention, or the space that they may use on the disk.
-/// Removes those of least [Worth] first. Thread-safe.
+/// Removes those of least [RetentionRank] first. Thread-safe.
 final class Pruner implements Room.Maker {
     /// Younger history stays, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ final class Pruner implements Room.Maker {
     /// The state after the last call.
     ///
     /// @param leastWorth the lowest worth of a content that stayed when others had to be removed;
-    ///     [Long#MAX_VALUE] if none stayed, [Worth#NONE] if none had to be removed yet
+    ///     [Long#MAX_VALUE] if none stayed, [RetentionRank#NONE] if none had to be removed yet
     private record Last(Use use, Retention bounds, Room room, long leastWorth) {}
 
     /// The number and disk space of old contents.
@@ -99,7 +99,7 @@ final class Pruner implements Room.Maker {
         this.isSyncingFailing = isSyncingFailing;
         this.clock = clock;
         this.age = age;
-        this.last = new Last(new Use(0, 0), configured.get(), new Room(0, 0, 0), Worth.NONE);
+        this.last = new Last(new Use(0, 0), configured.get(), new Room(0, 0, 0), RetentionRank.NONE);
     }
 
     long count() {
@@ -172,7 +172,7 @@ final class Pruner implements Room.Maker {
                     remove(one -> !use.isWithin(fitting));
                     leastWorth = candidates.isEmpty()
                             ? Long.MAX_VALUE
-                            : worth.getOrDefault(candidates.getFirst().digest(), Worth.NONE);
+                            : worth.getOrDefault(candidates.getFirst().digest(), RetentionRank.NONE);
                 }
                 Retention bounds = new Retention(
                         retention.age(),
@@ -225,7 +225,7 @@ final class Pruner implements Room.Maker {
                     worth(candidates.stream().map(OldContent::digest).toList());
             candidates = candidates.stream()
                     .sorted(Comparator.comparing((OldContent one) -> one.diskBytes() <= bytesMax)
-                            .thenComparingLong(one -> worth.getOrDefault(one.digest(), Worth.NONE))
+                            .thenComparingLong(one -> worth.getOrDefault(one.digest(), RetentionRank.NONE))
                             .thenComparingLong(OldContent::sinceNanos))
                     .toList();
             return worth;
@@ -260,7 +260,7 @@ final class Pruner implements Room.Maker {
     }
 
     private Map<Digest, Long> worth(Collection<Digest> contents) {
-        return catalog.walk(view -> Worth.of(view, contents, clock.millis()));
+        return catalog.walk(view -> RetentionRank.of(view, contents, clock.millis()));
     }
 
     // --- copies ---
@@ -275,7 +275,7 @@ final class Pruner implements Room.Maker {
             if (worth.isEmpty()) {
                 worth.putAll(worth(contents.stream().map(Content.File::digest).toList()));
             }
-            return worth.getOrDefault(content.digest(), Worth.NONE);
+            return worth.getOrDefault(content.digest(), RetentionRank.NONE);
         });
     }
 

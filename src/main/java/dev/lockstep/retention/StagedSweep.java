@@ -74,7 +74,7 @@ public final class StagedSweep {
 
     private void round() throws IOException, InterruptedException, ExecutionException, TimeoutException {
         List<Digest> staged = store.files().someStaged(CONTENTS_MAX);
-        List<Digest> begun = store.beginnings().list();
+        List<Digest> begun = store.partialDownloads().list();
         SortedSet<Digest> unneeded = new TreeSet<>(staged);
         unneeded.addAll(begun);
         boolean isCaughtUp =
@@ -93,7 +93,7 @@ public final class StagedSweep {
             for (Digest content : begun) {
                 Idle since = idle.get(content);
                 if (since != null && since.answeredRounds() > BEGUN_ROUNDS) {
-                    store.beginnings().drop(content);
+                    store.partialDownloads().drop(content);
                 }
             }
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entries of an earlier tree in a later one. An entry that exists in both is its own counterpart. The
-/// counterpart of a deleted one is a new entry of the same kind at its place. One thread.
+/// counterpart of a deleted one is a new entry of the same kind at its path. One thread.
 final class Counterparts {
     private final Catalog.View then;
     private final Catalog.View now;

@@ -35,7 +35,7 @@ final class Rewind {
     /// By entry.
     private final byte[] states;
 
-    private final List<Rewinding.Left> left = new ArrayList<>();
+    private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
     /// Entries that were moved aside, or could not be.
     private final Set<EntryId> aside = new HashSet<>();
@@ -73,14 +73,14 @@ final class Rewind {
         /// The places that the change concerns; first the current one of the entry.
         List<RelativePath> paths() {
             return change.expected().stream()
-                    .map(expected -> expected.place().path())
+                    .map(expected -> expected.entryPath().path())
                     .distinct()
                     .toList();
         }
     }
 
-    /// The first entries that stay as they are, at most [Rewinding.Made#LEFT_MAX].
-    List<Rewinding.Left> left() {
+    /// The first entries that stay as they are, at most [RewindResult.Made#LEFT_MAX].
+    List<RewindResult.Left> left() {
         return left;
     }
 
@@ -223,8 +223,8 @@ final class Rewind {
     private void leave(int item, RelativePath path, String reason) {
         settle(item);
         leftCount++;
-        if (left.size() < Rewinding.Made.LEFT_MAX) {
-            left.add(new Rewinding.Left(path, reason));
+        if (left.size() < RewindResult.Made.LEFT_MAX) {
+            left.add(new RewindResult.Left(path, reason));
         }
     }
 

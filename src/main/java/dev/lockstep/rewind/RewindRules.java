@@ -5,8 +5,8 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import java.util.List;
 import java.util.Optional;
@@ -77,9 +77,10 @@ final class RewindRules {
         if (entry.content().isDirectory() && !now.children(entry.id(), 1).isEmpty()) {
             return new Next.Waits(null, "has other files");
         }
-        Place place = place(entry.parent(), entry.name());
+        EntryPath entryPath = entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
-                conditional(expected(entry), new Change.Delete(entry.id(), entry.revision(), place)), Optional.empty());
+                conditional(expected(entry), new Change.Delete(entry.id(), entry.revision(), entryPath)),
+                Optional.empty());
     }
 
     private Next create(Entry earlier) {
@@ -94,12 +95,12 @@ final class RewindRules {
                     ? new Next.Waits(resident.id(), "something else has its name")
                     : isAlike(resident, earlier) ? DONE : new Next.Stays("created meanwhile");
         }
-        Place place = place(parent.get(), earlier.name());
+        EntryPath entryPath = entryPath(parent.get(), earlier.name());
         return new Next.Proceed(
                 conditional(
-                        free(place),
+                        free(entryPath),
                         new Change.Put(
-                                place, Optional.empty(), Revision.NONE, earlier.content(), earlier.attributes())),
+                                entryPath, Optional.empty(), Revision.NONE, earlier.content(), earlier.attributes())),
                 file(earlier));
     }
 
@@ -123,12 +124,12 @@ final class RewindRules {
         if (!isAlike(entry, seen)) {
             return new Next.Stays("changed meanwhile");
         }
-        Place place = place(entry.parent(), entry.name());
+        EntryPath entryPath = entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
                 conditional(
                         expected(entry),
                         new Change.Put(
-                                place,
+                                entryPath,
                                 Optional.of(entry.id()),
                                 entry.revision(),
                                 earlier.content(),
@@ -164,7 +165,7 @@ final class RewindRules {
                 .map(id -> {
                     Entry earlier = required(then.entry(id));
                     EntryId parent = current.directory(earlier.parent()).orElseThrow();
-                    return new Change.Relocation(id, place(parent, earlier.name()));
+                    return new Change.Relocation(id, entryPath(parent, earlier.name()));
                 })
                 .toList();
         List<Change.Expected> expected = entries.stream()
@@ -174,9 +175,9 @@ final class RewindRules {
         return new Change.Conditional(expected, List.of(new Change.Move(relocations)));
     }
 
-    /// Gives an entry another name for a moment, because another one waits for its place while it waits itself.
+    /// Gives an entry another name for a moment, because another one waits for its path while it waits itself.
     ///
-    /// @return empty if the entry stays at its place, or has entries that stay in it
+    /// @return empty if the entry stays at its path, or has entries that stay in it
     Optional<Change.Conditional> aside(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);
@@ -194,7 +195,7 @@ final class RewindRules {
                         : isToMove(child));
     }
 
-    /// Returns an entry from [#aside] to the place that it had when the rewind was planned, or to its name at the top.
+    /// Returns an entry from [#aside] to the path that it had when the rewind was planned, or to its name at the top.
     Optional<Change.Conditional> back(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);
@@ -225,9 +226,9 @@ final class RewindRules {
     }
 
     private Change.Conditional relocate(Entry entry, EntryId parent, Name name) {
-        Place place = place(parent, name);
-        Change.Move move = new Change.Move(List.of(new Change.Relocation(entry.id(), place)));
-        return new Change.Conditional(List.of(expected(entry), free(place)), List.of(move));
+        EntryPath entryPath = entryPath(parent, name);
+        Change.Move move = new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath)));
+        return new Change.Conditional(List.of(expected(entry), free(entryPath)), List.of(move));
     }
 
     private static Entry required(@Nullable Entry entry) {
@@ -245,18 +246,18 @@ final class RewindRules {
 
     private Change.Expected expected(Entry entry) {
         return new Change.Expected(
-                place(entry.parent(), entry.name()),
+                entryPath(entry.parent(), entry.name()),
                 Optional.of(entry.id()),
                 entry.revision(),
                 Optional.of(entry.changed()));
     }
 
-    private static Change.Expected free(Place place) {
-        return new Change.Expected(place, Optional.empty(), Revision.NONE);
+    private static Change.Expected free(EntryPath entryPath) {
+        return new Change.Expected(entryPath, Optional.empty(), Revision.NONE);
     }
 
-    private Place place(EntryId parent, Name name) {
-        return now.place(parent, name);
+    private EntryPath entryPath(EntryId parent, Name name) {
+        return now.entryPath(parent, name);
     }
 
     private static Optional<Content.File> file(Entry earlier) {

@@ -1,7 +1,7 @@
 package dev.lockstep.rewind;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.Past;
+import dev.lockstep.catalog.CatalogAsOf;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Selects the entries that a rewind returns to their earlier state, and counts them. One thread.
 final class RewindSelection {
     private final Rewinder.Wish wish;
-    private final Past past;
+    private final CatalogAsOf past;
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
@@ -25,7 +25,8 @@ final class RewindSelection {
 
     /// @param planned the tree at the log index of the plan
     /// @param ignored whether a path is ignored now; the other argument says if it is a directory
-    RewindSelection(Rewinder.Wish wish, Past past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
+    RewindSelection(
+            Rewinder.Wish wish, CatalogAsOf past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
         this.wish = wish;
         this.past = past;
         this.then = past.view();
@@ -104,7 +105,7 @@ final class RewindSelection {
         return count(kind, id, earlier, seen == null ? then : planned);
     }
 
-    /// Whether an entry that stays has the place of a deleted one. Only possible if other nodes keep their changes.
+    /// Whether an entry that stays has the path of a deleted one. Only possible if other nodes keep their changes.
     private boolean isTaken(Entry earlier) {
         return atPlan.directory(earlier.parent())
                 .map(parent -> planned.child(parent, earlier.name()))

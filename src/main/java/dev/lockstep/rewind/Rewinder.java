@@ -1,8 +1,8 @@
 package dev.lockstep.rewind;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.CatalogAsOf;
 import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.catalog.Past;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.edit.ContentPreparation;
 import dev.lockstep.edit.Edits;
@@ -101,20 +101,20 @@ public final class Rewinder {
         void made(int done, int of) throws IOException;
     }
 
-    public Rewinding plan(Wish wish) throws IOException, InterruptedException {
+    public RewindResult plan(Wish wish) throws IOException, InterruptedException {
         return with(wish, (past, planned, now) -> {
             RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
             long[] entries = selection.entries(lost::add);
             lost.check();
             if (entries.length == 0 && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
-                return new Rewinding.Missing("nothing is known of " + wish.path());
+                return new RewindResult.Missing("nothing is known of " + wish.path());
             }
-            return new Rewinding.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
+            return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
         });
     }
 
-    private static boolean isUnknown(RelativePath path, Past past, Catalog.View planned) {
+    private static boolean isUnknown(RelativePath path, CatalogAsOf past, Catalog.View planned) {
         return past.view().find(path).isEmpty() && planned.find(path).isEmpty();
     }
 
@@ -132,7 +132,7 @@ public final class Rewinder {
     /// Makes a rewind. Changes that other people make meanwhile stay.
     ///
     /// @param person who asked for it, for the journal
-    public Rewinding make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
+    public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
         return with(wish, (past, planned, now) -> {
             RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
             long[] entries = selection.entries((kind, content, path) -> {});
@@ -143,15 +143,15 @@ public final class Rewinder {
     /// Works with the trees of the two moments.
     @FunctionalInterface
     private interface Work {
-        Rewinding with(Past past, Catalog.View planned, long now) throws IOException, InterruptedException;
+        RewindResult with(CatalogAsOf past, Catalog.View planned, long now) throws IOException, InterruptedException;
     }
 
-    private Rewinding with(Wish wish, Work work) throws IOException, InterruptedException {
+    private RewindResult with(Wish wish, Work work) throws IOException, InterruptedException {
         if (readPoint.linearizable().isEmpty()) {
-            return new Rewinding.NoQuorum();
+            return new RewindResult.NoQuorum();
         }
         if (!running.tryAcquire()) {
-            return new Rewinding.Refused("another rewind is being planned or made on this node: try again");
+            return new RewindResult.Refused("another rewind is being planned or made on this node: try again");
         }
         try {
             return catalog.walk(view -> {
@@ -181,13 +181,13 @@ public final class Rewinder {
         }
     }
 
-    private static Rewinding with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
+    private static RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
         long now = wish.now().orElse(view.appliedIndex());
         if (wish.to() < view.journalSince()) {
-            return new Rewinding.Gone(Changes.unknown(view));
+            return new RewindResult.Gone(Changes.unknown(view));
         }
         if (now > view.appliedIndex() || wish.to() > now) {
-            return new Rewinding.Missing("the log has not reached index " + Math.max(now, wish.to()) + " yet");
+            return new RewindResult.Missing("the log has not reached index " + Math.max(now, wish.to()) + " yet");
         }
         Catalog.View planned =
                 now == view.appliedIndex() ? view : view.before(now, null).view();
@@ -252,12 +252,12 @@ public final class Rewinder {
             this.progress = progress;
         }
 
-        private Rewinding make(long now) throws IOException, InterruptedException {
+        private RewindResult make(long now) throws IOException, InterruptedException {
             ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             try {
                 propose(threads);
             } catch (TimeoutException undecided) {
-                return new Rewinding.Interrupted(rewind.settled(), total);
+                return new RewindResult.Interrupted(rewind.settled(), total);
             } finally {
                 threads.shutdownNow();
             }
@@ -265,7 +265,7 @@ public final class Rewinder {
                 rewind.leaveRest(view);
                 return true;
             });
-            return new Rewinding.Made(total - rewind.leftCount(), rewind.leftCount(), rewind.left(), now);
+            return new RewindResult.Made(total - rewind.leftCount(), rewind.leftCount(), rewind.left(), now);
         }
 
         private void propose(ExecutorService threads) throws IOException, InterruptedException, TimeoutException {

@@ -5,10 +5,10 @@ import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.ignore.IgnoredPaths;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
@@ -54,8 +54,8 @@ record DirectoryLister(
                 new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (IndexRecord record : index.below(directory)) {
             // Two files had the same name one after the other: one of them is gone.
-            if (recorded.put(record.spot().name(), record) != null) {
-                listing.others().add(record.spot().name());
+            if (recorded.put(record.diskName().name(), record) != null) {
+                listing.others().add(record.diskName().name());
             }
         }
         FolderRoot.Look look = (item, stamp) -> {
@@ -70,7 +70,7 @@ record DirectoryLister(
                             || missing.contains(record.inode())
                             || !isSame(record, stamp)
                             || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
-                if (stamp != null && isNewOrInPlace(stamp, new Spot(directory, item.name()))) {
+                if (stamp != null && isNewOrInPlace(stamp, new DiskName(directory, item.name()))) {
                     listing.files().add(new Walk.ListedFile(item.name(), Closing.listed(stamp, path.depth() + 1)));
                 } else {
                     listing.others().add(item.name());
@@ -91,19 +91,20 @@ record DirectoryLister(
         return listing;
     }
 
-    private boolean isNewOrInPlace(Stamp stamp, Spot spot) {
-        IndexRecord own = stamp.kind() == Kind.FILE ? index.record(Inode.of(stamp, spot)) : null;
-        return stamp.kind() == Kind.FILE && (own == null || own.spot().equals(spot));
+    private boolean isNewOrInPlace(Stamp stamp, DiskName diskName) {
+        IndexRecord own = stamp.kind() == Kind.FILE ? index.record(Inode.of(stamp, diskName)) : null;
+        return stamp.kind() == Kind.FILE && (own == null || own.diskName().equals(diskName));
     }
 
     private boolean isSame(IndexRecord record, Stamp stamp) {
         boolean isSame = stamp.isUnchangedSince(record.stamp())
-                && Inode.of(stamp, record.spot()).equals(record.inode())
+                && Inode.of(stamp, record.diskName()).equals(record.inode())
                 && record.intent().isEmpty()
                 && !record.writer().isOpen()
                 && proof.isProof(record, stamp, Cause.SCAN);
         if (isSame) {
-            owners.compare(record.attributes(), record.stamp(), record.spot().name());
+            owners.compare(
+                    record.attributes(), record.stamp(), record.diskName().name());
         }
         return isSame;
     }
@@ -115,7 +116,7 @@ record DirectoryLister(
         observation.differingIn(directory).stream()
                 .map(observation::item)
                 .filter(Objects::nonNull)
-                .forEach(item -> differing.put(item.spot().name(), item));
+                .forEach(item -> differing.put(item.diskName().name(), item));
         Deque<Walk.ListedFile> files = new ArrayDeque<>();
         listing.files().sort(Comparator.comparing(Walk.ListedFile::closing).thenComparing(Walk.ListedFile::name));
         for (Walk.ListedFile file : listing.files()) {

@@ -34,11 +34,11 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// The content of a file that did not change while it was read.
     ///
     /// @param bytes the content itself, for small files
-    /// @param beginnings those of the earlier contents that it continues
-    record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> beginnings) {
+    /// @param prefixes those of the earlier contents that it continues
+    record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes) {
         /// Whether programs may have appended to a large file while it was read.
         boolean isGrown() {
-            return bytes.isEmpty() && isAnyBeginning(beginnings);
+            return bytes.isEmpty() && isAnyPrefix(prefixes);
         }
 
         boolean isValidAt(Stamp now) {
@@ -62,7 +62,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
                     : readLarge(file, found, isUnhinted, shorter(earlier, before));
             Stamp after = file.stampWithLists();
             return read != null && read.isValidAt(after)
-                    ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.beginnings())
+                    ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.prefixes())
                     : null;
         }
     }
@@ -79,8 +79,8 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
                         .toList();
     }
 
-    private static boolean isAnyBeginning(Set<Content> beginnings) {
-        return beginnings.stream().anyMatch(one -> one instanceof Content.File file && file.sizeBytes() > 0);
+    private static boolean isAnyPrefix(Set<Content> prefixes) {
+        return prefixes.stream().anyMatch(one -> one instanceof Content.File file && file.sizeBytes() > 0);
     }
 
     private static @Nullable StableRead readSmall(
@@ -92,14 +92,14 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         if (content == null) {
             return null;
         }
-        Set<Content> beginnings = new HashSet<>();
+        Set<Content> prefixes = new HashSet<>();
         for (Content.File one : shorter) {
             if (Digest.of(content.slice(0, (int) one.sizeBytes())).equals(one.digest())) {
-                beginnings.add(one);
+                prefixes.add(one);
             }
         }
         return new StableRead(
-                new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, beginnings);
+                new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, prefixes);
     }
 
     /// @return null if the file is shorter
@@ -119,19 +119,19 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, stamp.sizeBytes()));
         Deque<Content.File> ahead = new ArrayDeque<>(shorter);
-        Set<Content> beginnings = new HashSet<>();
+        Set<Content> prefixes = new HashSet<>();
         MessageDigest digester = Digest.digester();
 
         for (long offset = 0; offset < stamp.sizeBytes(); ) {
             while (!ahead.isEmpty() && ahead.getFirst().sizeBytes() == offset) {
                 Content.File one = ahead.removeFirst();
                 if (Digest.finish(Digest.continuing(digester)).equals(one.digest())) {
-                    beginnings.add(one);
+                    prefixes.add(one);
                 }
             }
             if (offset % STRETCH_BYTES == 0) {
                 Stamp now = offset == 0 ? stamp : file.stamp();
-                boolean mayHaveGrown = !ahead.isEmpty() || isAnyBeginning(beginnings);
+                boolean mayHaveGrown = !ahead.isEmpty() || isAnyPrefix(prefixes);
                 if (!now.isUnchangedSince(stamp) && !(mayHaveGrown && now.isLongerThan(stamp))) {
                     return null;
                 }
@@ -151,6 +151,6 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
         Digest digest = Digest.finish(digester);
         found.passed().end().accept(digest);
-        return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, beginnings);
+        return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, prefixes);
     }
 }

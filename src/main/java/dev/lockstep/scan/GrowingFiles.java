@@ -94,7 +94,7 @@ final class GrowingFiles {
                     && now != null
                     && now.isLongerThan(known.stamp())
                     && known.inode().equals(observation.recordedAt(path))
-                    && known.spot().name().equals(path.name());
+                    && known.diskName().name().equals(path.name());
         } catch (IOException unreadable) {
             return false;
         }

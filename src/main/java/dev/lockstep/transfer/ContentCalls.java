@@ -1,9 +1,9 @@
 package dev.lockstep.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.content.Chunk;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
-import dev.lockstep.content.Part;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -30,13 +30,13 @@ final class ContentCalls {
     private static final long CUT_BYTES = 64L << 20;
     /// Lists of parts that are kept, because several peers request the same ones at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
-    /// Builds that take streams but no parcels answer with no bytes.
-    private static final Bytes TAKES_PARCELS = Bytes.wrap(new byte[] {Parcels.MARK});
+    /// Builds that take streams but no batches answer with no bytes.
+    private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
 
     private static final long STAGE_WAIT_MILLIS = 2_000;
 
     private final ContentStore store;
-    private final Turns turns;
+    private final SendPermits turns;
     private final PeerLines lines;
 
     private final Fetcher fetcher;
@@ -54,7 +54,7 @@ final class ContentCalls {
         CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources);
     }
 
-    ContentCalls(ContentStore store, Turns turns, PeerLines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
+    ContentCalls(ContentStore store, SendPermits turns, PeerLines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
         this.turns = turns;
@@ -71,8 +71,8 @@ final class ContentCalls {
             case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
             case Transfer.CLAIMS -> answerEach(Messages.decode(Wire.Has.parser(), request), isClaimed::test);
             case Transfer.DATA -> serveData(new Digest(request));
-            case Transfer.STREAMS -> TAKES_PARCELS;
-            case Turns.TURN -> turns.grant(new Digest(request));
+            case Transfer.STREAMS -> TAKES_BATCHES;
+            case SendPermits.TURN -> turns.grant(new Digest(request));
             case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw new IOException("no such call: " + method);
         };
@@ -119,9 +119,9 @@ final class ContentCalls {
                 throw new IOException("content is not here");
             }
             Wire.CutAnswer.Builder parts = Wire.CutAnswer.newBuilder();
-            List<Part> known =
+            List<Chunk> known =
                     store.parts().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
-            (known.isEmpty() ? Part.cut(content, asked.getOffset(), CUT_BYTES) : known)
+            (known.isEmpty() ? Chunk.cut(content, asked.getOffset(), CUT_BYTES) : known)
                     .forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
             answer.complete(Messages.encode(parts.build()));
             return answer.join();

@@ -27,19 +27,19 @@ final class ContentStreams {
 
     private final PeerStreamLink link;
     private final ContentStore store;
-    private final ParcelIntake parcels;
-    private final Turns turns;
+    private final BatchReceiver batches;
+    private final SendPermits turns;
     private final Map<NodeId, Long> avoidedSinceNanos = new ConcurrentHashMap<>();
 
-    ContentStreams(PeerStreamLink link, ContentStore store, ParcelIntake parcels, Turns turns) {
+    ContentStreams(PeerStreamLink link, ContentStore store, BatchReceiver batches, SendPermits turns) {
         this.link = link;
         this.store = store;
-        this.parcels = parcels;
+        this.batches = batches;
         this.turns = turns;
     }
 
     /// @param calls used if the stream cannot be opened or breaks; same peer, same content
-    Carrier open(NodeId peer, Digest content, Carrier calls) {
+    RangeSource open(NodeId peer, Digest content, RangeSource calls) {
         Long avoidedSince = avoidedSinceNanos.get(peer);
         if (avoidedSince != null && System.nanoTime() - avoidedSince < AVOIDED_NANOS) {
             return calls;
@@ -62,14 +62,14 @@ final class ContentStreams {
                 .log("fetching a large content by calls instead of a stream");
     }
 
-    /// Sends the parts that a peer requests, or receives parcels.
+    /// Sends the parts that a peer requests, or receives batches.
     ///
     /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     void serve(Stream stream) throws IOException {
         ByteBuffer digest = ByteBuffer.allocate(DIGEST_BYTES);
         stream.read(digest);
-        if (digest.get(0) == Parcels.MARK) {
-            parcels.serve(stream);
+        if (digest.get(0) == BatchSender.MARK) {
+            batches.serve(stream);
             return;
         }
         Digest wanted = new Digest(Bytes.wrap(digest.array()));
@@ -96,17 +96,17 @@ final class ContentStreams {
         }
     }
 
-    private static final class Streaming implements Carrier {
+    private static final class Streaming implements RangeSource {
         private final Stream stream;
         private final Digest content;
-        private final Carrier calls;
+        private final RangeSource calls;
         private final Arena memory = Arena.ofConfined();
         private final ByteBuffer part = memory.allocate(Transfer.CHUNK_BYTES).asByteBuffer();
         private boolean isBegun;
         private boolean isBroken;
         private long tookNanos;
 
-        private Streaming(Stream stream, Digest content, Carrier calls) {
+        private Streaming(Stream stream, Digest content, RangeSource calls) {
             this.stream = stream;
             this.content = content;
             this.calls = calls;

@@ -1,7 +1,7 @@
 package dev.lockstep.transfer;
 
+import dev.lockstep.line.CongestionWindow;
 import dev.lockstep.line.RateLimit;
-import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ final class FetchQueue {
     /// Contents at a time. Bounds the open files; the window bounds the memory.
     private static final int CONTENTS_MAX = 64;
 
-    private final Window window;
+    private final CongestionWindow window;
     private final RateLimit limit;
     private final Semaphore places = new Semaphore(CONTENTS_MAX, true);
     private final Queue<Ticket> waiting = new PriorityQueue<>(Comparator.<Ticket>comparingLong(one -> one.rank.bytes())
@@ -28,7 +28,7 @@ final class FetchQueue {
             .thenComparingLong(one -> one.number));
     private long issued;
 
-    FetchQueue(Window window, RateLimit limit) {
+    FetchQueue(CongestionWindow window, RateLimit limit) {
         this.window = window;
         this.limit = limit;
     }
@@ -62,7 +62,7 @@ final class FetchQueue {
         synchronized (this) {
             while (!waiting.isEmpty() && window.hasRoom()) {
                 Ticket next = waiting.remove();
-                Window.Flight flight = window.begin(next.bytes);
+                CongestionWindow.Flight flight = window.begin(next.bytes);
                 next.flight = flight;
                 starts.add(() -> next.start(flight));
             }
@@ -78,7 +78,7 @@ final class FetchQueue {
         private final Supplier<CompletableFuture<Bytes>> call;
         private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
         /// Guarded by the queue.
-        private Window.@Nullable Flight flight;
+        private CongestionWindow.@Nullable Flight flight;
 
         private Ticket(Rank rank, long number, int bytes, Supplier<CompletableFuture<Bytes>> call) {
             this.rank = rank;
@@ -91,7 +91,7 @@ final class FetchQueue {
             return answer;
         }
 
-        private void start(Window.Flight begun) {
+        private void start(CongestionWindow.Flight begun) {
             Runnable send = () -> {
                 var _ = call.get().whenComplete((received, failure) -> {
                     if (failure == null) {
@@ -112,7 +112,7 @@ final class FetchQueue {
         /// Frees its room in the window. A call under way keeps it until its end.
         @Override
         public void close() {
-            Window.Flight begun;
+            CongestionWindow.Flight begun;
             synchronized (FetchQueue.this) {
                 begun = flight;
                 flight = null;

@@ -58,7 +58,7 @@ final class Pulls {
     /// Splits a content into the parts in which it is received. Parts without local bytes are fetched.
     @FunctionalInterface
     interface Parts {
-        OwnParts.Found next(long from);
+        DeltaFetch.Found next(long from);
 
         default void write(ByteBuffer part, Receiver receiver) throws IOException {
             receiver.write(part);
@@ -111,7 +111,7 @@ final class Pulls {
         return receivedBytes.get();
     }
 
-    private record Asked(Carrier.Answer answer, int bytes) {}
+    private record Asked(RangeSource.Answer answer, int bytes) {}
 
     void pull(Stretch stretch, Parts parts, OpenContent.Sink sink, Hedge hedge) throws IOException {
         PeerLine line = lines.to(stretch.source());
@@ -121,13 +121,13 @@ final class Pulls {
         long asked = stretch.from();
         long partEnd = asked;
         long received = asked;
-        try (Carrier carrier = isFar ? new Paced(stretch) : nearCarrier(stretch)) {
+        try (RangeSource carrier = isFar ? new Paced(stretch) : nearCarrier(stretch)) {
             while (received < stretch.to()) {
                 while (asked < stretch.to()
                         && (isFar ? asked - received < line.contents().bytes() : ahead.size() < WINDOW_CHUNKS)) {
                     Bytes own = null;
                     if (asked == partEnd) {
-                        OwnParts.Found part = parts.next(asked);
+                        DeltaFetch.Found part = parts.next(asked);
                         partEnd += part.length();
                         own = part.own();
                     }
@@ -185,8 +185,8 @@ final class Pulls {
         Thread.yield();
     }
 
-    private Carrier nearCarrier(Stretch stretch) {
-        Carrier byCalls = (offset, length) -> new Called(fetch(stretch, offset, length), () -> {});
+    private RangeSource nearCarrier(Stretch stretch) {
+        RangeSource byCalls = (offset, length) -> new Called(fetch(stretch, offset, length), () -> {});
         return stretch.to() - stretch.from() > Transfer.LARGE_BYTES && takesStreams(stretch.source())
                 ? streams.open(stretch.source(), stretch.content().digest(), byCalls)
                 : byCalls;
@@ -212,7 +212,7 @@ final class Pulls {
     }
 
     /// @param taken called when the bytes are taken
-    private record Called(CompletableFuture<Bytes> call, Runnable taken) implements Carrier.Answer {
+    private record Called(CompletableFuture<Bytes> call, Runnable taken) implements RangeSource.Answer {
         @Override
         public ByteBuffer take() throws IOException {
             ByteBuffer bytes = Transfer.await(call).buffer();
@@ -234,7 +234,7 @@ final class Pulls {
         }
     }
 
-    private final class Paced implements Carrier {
+    private final class Paced implements RangeSource {
         private final Stretch stretch;
         private final FetchQueue.Rank rank;
         private final Deque<FetchQueue.Ticket> open = new ArrayDeque<>();

@@ -30,7 +30,7 @@ record SourceChoice(
         Supplier<List<NodeId>> readers,
         PeerLink link,
         PeerLines lines,
-        Turns turns) {
+        SendPermits turns) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     /// The other ones of these nodes, the best first.

@@ -8,7 +8,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.replica.Arrears;
+import dev.lockstep.replica.AwaitedPaths;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.watch.FolderWatch;
@@ -154,7 +154,7 @@ public final class Barrier {
             }
         }
 
-        private List<String> lines(String verb, Arrears arrears) {
+        private List<String> lines(String verb, AwaitedPaths arrears) {
             String start = self + " has not " + verb + " ";
             List<String> lines = new ArrayList<>();
             for (Problem one : arrears.some()) {

@@ -80,7 +80,7 @@ public final class FolderAudit {
         return new Entry(
                 record.id(),
                 parent(record),
-                record.spot().name(),
+                record.diskName().name(),
                 record.content(),
                 record.attributes(),
                 record.revision(),
@@ -89,7 +89,7 @@ public final class FolderAudit {
     }
 
     private EntryId parent(IndexRecord record) {
-        IndexRecord directory = index.record(record.spot().directory());
+        IndexRecord directory = index.record(record.diskName().directory());
         return directory == null ? EntryId.ROOT : directory.id();
     }
 
@@ -99,7 +99,8 @@ public final class FolderAudit {
             add(differences, path, "is missing here");
         } else if (!have.content().equals(want.content())) {
             add(differences, path, "has an older content here");
-        } else if (!parent(have).equals(want.parent()) || !have.spot().name().equals(want.name())) {
+        } else if (!parent(have).equals(want.parent())
+                || !have.diskName().name().equals(want.name())) {
             add(differences, path, "has another name here");
         } else if (!have.attributes().equals(want.attributes())) {
             add(differences, path, "has another mode, time or owner here");

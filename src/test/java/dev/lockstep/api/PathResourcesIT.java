@@ -2,7 +2,7 @@ package dev.lockstep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.edit.Writing;
+import dev.lockstep.edit.WriteResult;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,10 +59,10 @@ final class PathResourcesIT {
     void deletionEndsWhenTheDirectoryIsNoLongerTheExpectedOne() throws Exception {
         node.write("d/e/file");
         AtomicInteger asked = new AtomicInteger();
-        Optional<Writing> result = node.paths()
+        Optional<WriteResult> result = node.paths()
                 .deleteDirectory(
                         RelativePath.of("d"), _ -> asked.getAndIncrement() == 0, node.sync(), Duration.ofMinutes(1));
-        assertThat(result).containsInstanceOf(Writing.Stale.class);
+        assertThat(result).containsInstanceOf(WriteResult.Stale.class);
         node.sync();
         assertThat(node.folder().resolve("d/e")).isEmptyDirectory();
     }

@@ -25,7 +25,7 @@ final class RecordJsonTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     static Stream<Class<?>> records() {
-        return Stream.of(Orders.class.getClasses(), Responses.class.getClasses(), new Class<?>[] {
+        return Stream.of(RequestBodies.class.getClasses(), Responses.class.getClasses(), new Class<?>[] {
                     NodeStatus.class,
                     ClusterView.class,
                     Listing.class,
@@ -83,7 +83,8 @@ final class RecordJsonTest {
     void valueOfAnotherTypeCountsAsMissing(String value) {
         JsonNode body = JSON.readTree("{\"to\": 7, \"plan\": %1$s, \"now\": %1$s}".formatted(value));
 
-        assertThat(RecordJson.read(body, Orders.Revert.class)).isEqualTo(new Orders.Revert("7", "", false, null, null));
+        assertThat(RecordJson.read(body, RequestBodies.Revert.class))
+                .isEqualTo(new RequestBodies.Revert("7", "", false, null, null));
     }
 
     @Test
@@ -112,8 +113,8 @@ final class RecordJsonTest {
 
     @Test
     void orderHasTheDocumentedNamesAndNoNulls() {
-        assertThat(RecordJson.write(new Orders.Verify(true, true, null)))
+        assertThat(RecordJson.write(new RequestBodies.Verify(true, true, null)))
                 .isEqualTo("{\"deep\":true,\"continue\":true}");
-        assertThat(RecordJson.write(new Orders.Lead("a\"\\\n"))).isEqualTo("{\"node\":\"a\\\"\\\\\\n\"}");
+        assertThat(RecordJson.write(new RequestBodies.Lead("a\"\\\n"))).isEqualTo("{\"node\":\"a\\\"\\\\\\n\"}");
     }
 }

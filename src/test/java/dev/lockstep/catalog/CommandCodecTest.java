@@ -11,10 +11,10 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.Revision;
 import dev.lockstep.model.StoreId;
@@ -33,8 +33,8 @@ final class CommandCodecTest {
     private static final OperationId OPERATION = new OperationId(new NodeId("node1"), 3, 9);
 
     private static Command put(Content content, List<Bytes> contents) {
-        Place place = new Place(List.of(new Place.Ancestor(EntryId.ROOT, Name.of("d"))), Name.of("a"));
-        Change put = new Change.Put(place, Optional.of(new EntryId(4)), new Revision(5, 6), content, Scene.PLAIN);
+        EntryPath entryPath = new EntryPath(List.of(new EntryPath.Ancestor(EntryId.ROOT, Name.of("d"))), Name.of("a"));
+        Change put = new Change.Put(entryPath, Optional.of(new EntryId(4)), new Revision(5, 6), content, Scene.PLAIN);
         return new Command.Propose(new Proposal(OPERATION, List.of(put), contents));
     }
 
@@ -137,8 +137,8 @@ final class CommandCodecTest {
 
     @Test
     void whatIsBeyondABoundIsRefusedOnBothSides() {
-        Place.Ancestor step = new Place.Ancestor(EntryId.ROOT, Name.of("d"));
-        Place deep = new Place(Collections.nCopies(CommandCodec.DEPTH_MAX, step), Name.of("a"));
+        EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("d"));
+        EntryPath deep = new EntryPath(Collections.nCopies(CommandCodec.DEPTH_MAX, step), Name.of("a"));
         Change put = new Change.Put(deep, Optional.empty(), Revision.NONE, new Content.Directory(), Scene.DIRECTORY);
         Command command = new Command.Propose(new Proposal(OPERATION, List.of(put), List.of()));
         assertThatThrownBy(() -> CommandCodec.encode(command)).isInstanceOf(IllegalArgumentException.class);
@@ -160,8 +160,8 @@ final class CommandCodecTest {
 
     @Test
     void anEntryMayNotBeMovedTwiceAtOnce() {
-        Place place = new Place(List.of(), Name.of("a"));
-        Change.Relocation relocation = new Change.Relocation(new EntryId(1), place);
+        EntryPath entryPath = new EntryPath(List.of(), Name.of("a"));
+        Change.Relocation relocation = new Change.Relocation(new EntryId(1), entryPath);
         Change move = new Change.Move(List.of(relocation, relocation));
         Command command = new Command.Propose(new Proposal(OPERATION, List.of(move), List.of()));
 

@@ -23,7 +23,7 @@ final class CommandFormatTest {
     /// An edit on the condition that nothing of the entry has changed, not even its mode.
     private Change.Conditional edit(Entry seen, String text) {
         Change.Expected expected = new Change.Expected(
-                scene.place(seen.name().toString()),
+                scene.entryPath(seen.name().toString()),
                 Optional.of(seen.id()),
                 seen.revision(),
                 Optional.of(seen.changed()));

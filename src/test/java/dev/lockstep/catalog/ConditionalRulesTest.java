@@ -19,12 +19,12 @@ final class ConditionalRulesTest {
     private final Scene scene = new Scene();
 
     private Change.Expected nothingAt(String path) {
-        return new Change.Expected(scene.place(path), Optional.empty(), Revision.NONE);
+        return new Change.Expected(scene.entryPath(path), Optional.empty(), Revision.NONE);
     }
 
     private Change.Expected asSeen(String path) {
         Entry seen = scene.at(path);
-        return new Change.Expected(scene.place(path), Optional.of(seen.id()), seen.revision());
+        return new Change.Expected(scene.entryPath(path), Optional.of(seen.id()), seen.revision());
     }
 
     private static Change.Conditional when(List<Change.Expected> expected, Change... changes) {

@@ -155,8 +155,8 @@ final class HistoryTest {
     void severalEditsInOneProposalAreSeveralRevisions() {
         Entry file = scene.file("a", "one");
         Change.Put first = scene.edit(file, "two");
-        Change.Put second =
-                new Change.Put(first.place(), first.entry(), new Revision(2, 0), Scene.content("three"), Scene.PLAIN);
+        Change.Put second = new Change.Put(
+                first.entryPath(), first.entry(), new Revision(2, 0), Scene.content("three"), Scene.PLAIN);
         scene.propose(NODE1, first, second);
 
         assertThat(lines(history("a"))).containsExactly("2.1 EDITED now", "2.0 EDITED", "1.0 CREATED");

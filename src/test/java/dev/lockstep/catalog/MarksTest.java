@@ -21,7 +21,7 @@ final class MarksTest {
     private final Scene scene = new Scene(new Catalog(new MemoryStore(), new HistoryLimits(5, 3, 100)));
 
     private static Change marked(Change.Put put, Change.Mark... marks) {
-        return new Change.Put(put.place(), put.entry(), put.base(), put.content(), put.attributes(), Set.of(marks));
+        return new Change.Put(put.entryPath(), put.entry(), put.base(), put.content(), put.attributes(), Set.of(marks));
     }
 
     private Entry edit(String text, Change.Mark... marks) {
@@ -100,8 +100,8 @@ final class MarksTest {
         Applied applied = scene.propose(
                 Scene.NODE2,
                 marked(scene.edit(old, "late"), Change.Mark.GENERATED),
-                new Change.Undone(scene.place("d/f"), Scene.content("scribble"), Scene.PLAIN),
-                new Change.Undone(scene.place("no/such"), Scene.content("upload"), Scene.PLAIN));
+                new Change.Undone(scene.entryPath("d/f"), Scene.content("scribble"), Scene.PLAIN),
+                new Change.Undone(scene.entryPath("no/such"), Scene.content("upload"), Scene.PLAIN));
 
         assertThat(applied.outcomes().getFirst()).isEqualTo(new Outcome.Accepted(winner.id(), Revision.NONE));
         assertThat(applied.superseded()).map(Applied.Superseded::content).containsExactly(Scene.content("late"));
@@ -121,7 +121,8 @@ final class MarksTest {
     void manyLosersPushOutEachOtherAndNoDeletedFile() {
         scene.propose(Scene.NODE1, scene.delete(scene.file("d/f", "contract")));
         for (int i = 0; i < 10; i++) {
-            scene.propose(Scene.NODE2, new Change.Undone(scene.place("d/f"), Scene.content("feed " + i), Scene.PLAIN));
+            scene.propose(
+                    Scene.NODE2, new Change.Undone(scene.entryPath("d/f"), Scene.content("feed " + i), Scene.PLAIN));
         }
         assertThat(versions()).filteredOn(line -> line.what().isLoser()).hasSize(3);
         assertThat(restored()).isEqualTo(Scene.content("contract"));

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ final class MoveRulesTest {
     private final Scene scene = new Scene();
 
     private Change.Relocation to(Entry entry, String path) {
-        return new Change.Relocation(entry.id(), scene.place(path));
+        return new Change.Relocation(entry.id(), scene.entryPath(path));
     }
 
     private static Change.Move all(Change.Relocation... relocations) {
@@ -93,7 +93,7 @@ final class MoveRulesTest {
     void parentAndChildMayChangePlaces() {
         Entry outer = scene.directory("outer");
         Entry inner = scene.directory("outer/inner");
-        Place below = new Place(List.of(new Place.Ancestor(inner.id(), inner.name())), outer.name());
+        EntryPath below = new EntryPath(List.of(new EntryPath.Ancestor(inner.id(), inner.name())), outer.name());
 
         Outcome outcome = scene.outcome(NODE1, all(new Change.Relocation(outer.id(), below), to(inner, "inner")));
 

@@ -72,7 +72,7 @@ final class OwnerNumbersFormatTest {
     }
 
     private Change put(String path, Content content, int mode) {
-        return new Change.Put(scene.place(path), Optional.empty(), Revision.NONE, content, new Attributes(mode, 0));
+        return new Change.Put(scene.entryPath(path), Optional.empty(), Revision.NONE, content, new Attributes(mode, 0));
     }
 
     private static Bytes encoded(Change change) {

@@ -6,10 +6,10 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.Revision;
 import java.util.ArrayList;
@@ -77,12 +77,12 @@ public final class RandomProposals {
             case 4, 5 -> move(seen);
             case 6, 7 -> {
                 EntryId id = id();
-                Place where = random.nextInt(4) == 0 ? place(seen) : placeOf(id, seen);
+                EntryPath where = random.nextInt(4) == 0 ? entryPath(seen) : entryPathOf(id, seen);
                 yield new Change.Delete(id, base(id, seen), where);
             }
             case 8 -> {
                 EntryId id = id();
-                yield new Change.Release(id, base(id, seen), placeOf(id, seen), Scene.content("rules"));
+                yield new Change.Release(id, base(id, seen), entryPathOf(id, seen), Scene.content("rules"));
             }
             default -> new Change.SetAttributes(id(), mode(), mtime(), owner(), owner());
         };
@@ -90,15 +90,15 @@ public final class RandomProposals {
 
     private Change conditional(Catalog.View seen) {
         EntryId id = id();
-        Change.Expected expected = new Change.Expected(placeOf(id, seen), Optional.of(id), base(id, seen));
-        Change.Delete delete = new Change.Delete(id, base(id, seen), placeOf(id, seen));
+        Change.Expected expected = new Change.Expected(entryPathOf(id, seen), Optional.of(id), base(id, seen));
+        Change.Delete delete = new Change.Delete(id, base(id, seen), entryPathOf(id, seen));
         return new Change.Conditional(List.of(expected), List.of(delete, put(Optional.empty(), Revision.NONE, seen)));
     }
 
     private Change put(Optional<EntryId> entry, Revision base, Catalog.View seen) {
         Attributes attributes =
                 new Attributes(random.nextInt(0777), random.nextInt(3), owner().orElse(""), owner().orElse(""));
-        return new Change.Put(place(seen), entry, base, content(), attributes);
+        return new Change.Put(entryPath(seen), entry, base, content(), attributes);
     }
 
     private Content content() {
@@ -113,11 +113,11 @@ public final class RandomProposals {
     }
 
     private Change move(Catalog.View seen) {
-        Map<EntryId, Place> places = new HashMap<>();
+        Map<EntryId, EntryPath> entryPaths = new HashMap<>();
         for (int i = random.nextInt(1, 4); i > 0; i--) {
-            places.put(id(), random.nextBoolean() ? place(seen) : placeOf(id(), seen));
+            entryPaths.put(id(), random.nextBoolean() ? entryPath(seen) : entryPathOf(id(), seen));
         }
-        return new Change.Move(places.entrySet().stream()
+        return new Change.Move(entryPaths.entrySet().stream()
                 .map(each -> new Change.Relocation(each.getKey(), each.getValue()))
                 .toList());
     }
@@ -151,25 +151,25 @@ public final class RandomProposals {
         return Name.of(NAMES[random.nextInt(NAMES.length)]);
     }
 
-    private Place place(Catalog.View seen) {
-        List<Place.Ancestor> steps = new ArrayList<>();
+    private EntryPath entryPath(Catalog.View seen) {
+        List<EntryPath.Ancestor> steps = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             EntryId id = random.nextBoolean() ? id() : EntryId.ROOT;
             var entry = seen.entry(id);
-            steps.add(new Place.Ancestor(id, entry == null ? name() : entry.name()));
+            steps.add(new EntryPath.Ancestor(id, entry == null ? name() : entry.name()));
         }
-        return new Place(steps, name());
+        return new EntryPath(steps, name());
     }
 
-    private Place placeOf(EntryId id, Catalog.View seen) {
+    private EntryPath entryPathOf(EntryId id, Catalog.View seen) {
         var entry = seen.entry(id);
         if (entry == null) {
-            return place(seen);
+            return entryPath(seen);
         }
-        List<Place.Ancestor> steps = new ArrayList<>();
+        List<EntryPath.Ancestor> steps = new ArrayList<>();
         for (var above = seen.entry(entry.parent()); above != null; above = seen.entry(above.parent())) {
-            steps.addFirst(new Place.Ancestor(above.id(), above.name()));
+            steps.addFirst(new EntryPath.Ancestor(above.id(), above.name()));
         }
-        return new Place(steps, entry.name());
+        return new EntryPath(steps, entry.name());
     }
 }

@@ -12,9 +12,9 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +140,7 @@ final class RulesTest {
         scene.propose(NODE1, scene.edit(seen, "two"));
         Revision current = scene.at("a").revision();
         Change.Put same = new Change.Put(
-                scene.place("a"), Optional.of(seen.id()), seen.revision(), content("two"), new Attributes(0600, 7));
+                scene.entryPath("a"), Optional.of(seen.id()), seen.revision(), content("two"), new Attributes(0600, 7));
 
         Applied applied = scene.propose(NODE2, same);
 
@@ -224,7 +224,7 @@ final class RulesTest {
     @Test
     void deletionMakesNoDirectories() {
         Entry seen = scene.file("a", "one");
-        Change delete = new Change.Delete(seen.id(), seen.revision(), scene.place("x/y/a"));
+        Change delete = new Change.Delete(seen.id(), seen.revision(), scene.entryPath("x/y/a"));
 
         assertThat(scene.outcome(NODE1, delete)).isEqualTo(new Outcome.Overruled("moved"));
         assertThat(scene.tree()).containsExactly("a");
@@ -338,8 +338,8 @@ final class RulesTest {
         Change.Put late = scene.edit(seen, "three");
         Attributes future = new Attributes(0644, Long.MAX_VALUE);
 
-        Outcome outcome =
-                scene.outcome(NODE2, new Change.Put(late.place(), late.entry(), late.base(), late.content(), future));
+        Outcome outcome = scene.outcome(
+                NODE2, new Change.Put(late.entryPath(), late.entry(), late.base(), late.content(), future));
 
         assertThat(outcome).isInstanceOf(Outcome.Copied.class);
         assertThat(scene.at("a.txt").content()).isEqualTo(content("two"));
@@ -393,7 +393,11 @@ final class RulesTest {
     void fileReplacedByADirectoryOfItsNameStepsAside() {
         Entry file = scene.file("d", "file");
         Change.Put put = new Change.Put(
-                scene.place("d"), Optional.of(file.id()), file.revision(), new Content.Directory(), Scene.DIRECTORY);
+                scene.entryPath("d"),
+                Optional.of(file.id()),
+                file.revision(),
+                new Content.Directory(),
+                Scene.DIRECTORY);
 
         scene.propose(NODE1, put);
 
@@ -404,7 +408,7 @@ final class RulesTest {
     void fileMayBecomeASymlinkAndKeepsItsIdentity() {
         Entry file = scene.file("a", "one");
         Change.Put put = new Change.Put(
-                scene.place("a"),
+                scene.entryPath("a"),
                 Optional.of(file.id()),
                 file.revision(),
                 scene.createSymlink("a", "b").content(),
@@ -501,11 +505,11 @@ final class RulesTest {
 
     @Test
     void anEntryMadeAndRemovedByOneCommitIsTouched() {
-        Place place = scene.place("a");
+        EntryPath entryPath = scene.entryPath("a");
         EntryId first = new EntryId(1);
 
         Applied applied =
-                scene.propose(NODE1, scene.create("a", "one"), new Change.Delete(first, new Revision(1, 0), place));
+                scene.propose(NODE1, scene.create("a", "one"), new Change.Delete(first, new Revision(1, 0), entryPath));
 
         assertThat(applied.touched()).containsExactly(first);
         assertThat(scene.tree()).isEmpty();

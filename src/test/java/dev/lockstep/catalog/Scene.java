@@ -7,11 +7,11 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -76,34 +76,34 @@ final class Scene {
     }
 
     Change.Put create(String path, String text) {
-        return new Change.Put(place(path), Optional.empty(), Revision.NONE, content(text), PLAIN);
+        return new Change.Put(entryPath(path), Optional.empty(), Revision.NONE, content(text), PLAIN);
     }
 
     Change.Put createDirectory(String path) {
-        return new Change.Put(place(path), Optional.empty(), Revision.NONE, new Content.Directory(), DIRECTORY);
+        return new Change.Put(entryPath(path), Optional.empty(), Revision.NONE, new Content.Directory(), DIRECTORY);
     }
 
     Change.Put createSymlink(String path, String target) {
         Content link = new Content.Symlink(Bytes.utf8(target));
-        return new Change.Put(place(path), Optional.empty(), Revision.NONE, link, new Attributes(0777, 5));
+        return new Change.Put(entryPath(path), Optional.empty(), Revision.NONE, link, new Attributes(0777, 5));
     }
 
     /// An edit of the entry as `seen`.
     Change.Put edit(Entry seen, String text) {
-        return new Change.Put(placeOf(seen), Optional.of(seen.id()), seen.revision(), content(text), PLAIN);
+        return new Change.Put(entryPathOf(seen), Optional.of(seen.id()), seen.revision(), content(text), PLAIN);
     }
 
     Change.Move move(Entry entry, String to) {
-        return new Change.Move(List.of(new Change.Relocation(entry.id(), place(to))));
+        return new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath(to))));
     }
 
     Change.Delete delete(Entry seen) {
-        return new Change.Delete(seen.id(), seen.revision(), placeOf(seen));
+        return new Change.Delete(seen.id(), seen.revision(), entryPathOf(seen));
     }
 
     /// A release of the entry as `seen`, under rules that hold the text.
     Change.Release release(Entry seen, String rules) {
-        return new Change.Release(seen.id(), seen.revision(), placeOf(seen), content(rules));
+        return new Change.Release(seen.id(), seen.revision(), entryPathOf(seen), content(rules));
     }
 
     static Change.SetAttributes mode(Entry entry, int mode) {
@@ -122,23 +122,23 @@ final class Scene {
     }
 
     /// The place of a path, its directories known as far as they exist now.
-    Place place(String path) {
+    EntryPath entryPath(String path) {
         RelativePath whole = RelativePath.of(path);
-        List<Place.Ancestor> steps = new ArrayList<>();
+        List<EntryPath.Ancestor> steps = new ArrayList<>();
         for (int depth = 1; depth < whole.depth(); depth++) {
             RelativePath above = new RelativePath(whole.names().subList(0, depth));
             EntryId id = find(above).map(Entry::id).orElse(EntryId.ROOT);
-            steps.add(new Place.Ancestor(id, above.name()));
+            steps.add(new EntryPath.Ancestor(id, above.name()));
         }
-        return new Place(steps, whole.name());
+        return new EntryPath(steps, whole.name());
     }
 
     /// The place where an entry lies now, or lay in the root.
-    private Place placeOf(Entry entry) {
+    private EntryPath entryPathOf(Entry entry) {
         RelativePath path = catalog.read(view -> view.path(entry.id()));
         return path == null
-                ? new Place(List.of(), entry.name())
-                : place(path.toBytes().toUtf8());
+                ? new EntryPath(List.of(), entry.name())
+                : entryPath(path.toBytes().toUtf8());
     }
 
     Optional<Entry> find(RelativePath path) {

@@ -15,11 +15,11 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -37,7 +37,7 @@ final class FormatsTest {
     private static final Member WEB1 = member(1);
     private static final Member WEB2 = member(2);
     private static final Member WEB3 = member(3);
-    private static final Place FILE = new Place(List.of(), Name.of("f"));
+    private static final EntryPath FILE = new EntryPath(List.of(), Name.of("f"));
 
     private final Catalog catalog = new Catalog(new MemoryStore());
     private MemberList members = new MemberList(1, List.of(WEB1, WEB2), List.of());

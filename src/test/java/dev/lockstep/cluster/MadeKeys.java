@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Keys as nodes make them, for the tests of other rooms.
+/// Keys as nodes make them, for the tests of other packages.
 public final class MadeKeys {
     private MadeKeys() {}
 

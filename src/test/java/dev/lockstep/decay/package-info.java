@@ -1,4 +1,4 @@
-/// Files that go bad, for tests of several rooms.
+/// Files that go bad, for tests of several packages.
 @NullMarked
 package dev.lockstep.decay;
 

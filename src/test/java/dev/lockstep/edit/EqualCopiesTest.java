@@ -13,11 +13,11 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -82,15 +82,15 @@ final class EqualCopiesTest {
     private static Change put(String path, Optional<Entry> before, String text) {
         Bytes bytes = Bytes.utf8(text);
         return new Change.Put(
-                place(path),
+                entryPath(path),
                 before.map(Entry::id),
                 before.map(Entry::revision).orElse(Revision.NONE),
                 new Content.File(Digest.of(bytes), bytes.size()),
                 new Attributes(0644, 0));
     }
 
-    private static Place place(String name) {
-        return new Place(List.of(), Name.of(name));
+    private static EntryPath entryPath(String name) {
+        return new EntryPath(List.of(), Name.of(name));
     }
 
     /// Another node creates the file without knowing of this one.
@@ -103,7 +103,7 @@ final class EqualCopiesTest {
 
     private void move(String from, String to) {
         apply(new Change.Move(
-                List.of(new Change.Relocation(find(from).orElseThrow().id(), place(to)))));
+                List.of(new Change.Relocation(find(from).orElseThrow().id(), entryPath(to)))));
     }
 
     @Test

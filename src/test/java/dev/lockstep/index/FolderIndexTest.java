@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A record is found by its file, spot, entry and content after any sequence of writes.
+/// A record is found by its file, disk name, entry and content after any sequence of writes.
 final class FolderIndexTest {
     private static final int STEPS = 2_000;
     private static final int FEW = 6;
@@ -63,7 +63,7 @@ final class FolderIndexTest {
                 assertThat(index.below(Inode.ROOT))
                         .as("step %d", step)
                         .containsExactlyInAnyOrderElementsOf(present(IntStream.range(0, FEW)
-                                .mapToObj(FolderIndexTest::spot)
+                                .mapToObj(FolderIndexTest::diskName)
                                 .distinct()
                                 .map(index::at)));
             }
@@ -96,7 +96,7 @@ final class FolderIndexTest {
         return new IndexRecord(
                 new EntryId(1 + random.nextInt(FEW)),
                 inode(file),
-                spot(random.nextInt(FEW)),
+                diskName(random.nextInt(FEW)),
                 isDirectory ? new Content.Directory() : new Content.File(Digest.of(bytes), bytes.size()),
                 new Revision(1 + random.nextInt(3), 0),
                 new Attributes(0644, random.nextInt(2), "", ""),
@@ -111,8 +111,8 @@ final class FolderIndexTest {
         return new Inode(0, Math.min(number, FEW - 2), 0, number == FEW - 1 ? 3 : 0);
     }
 
-    private static Spot spot(int number) {
-        return new Spot(number % 2 == 0 ? Inode.ROOT : inode(0), Name.of("name" + number / 2));
+    private static DiskName diskName(int number) {
+        return new DiskName(number % 2 == 0 ? Inode.ROOT : inode(0), Name.of("name" + number / 2));
     }
 
     private static List<Object> found(FolderIndex index) {
@@ -121,7 +121,7 @@ final class FolderIndexTest {
             found.add(Optional.ofNullable(index.record(inode(number))));
             found.add(index.names(inode(number)));
             found.add(index.below(inode(number)));
-            found.add(Optional.ofNullable(index.at(spot(number))));
+            found.add(Optional.ofNullable(index.at(diskName(number))));
             found.add(Optional.ofNullable(index.main(new EntryId(1 + number))));
             found.add(index.of(new EntryId(1 + number)));
             found.add(index.byContent(Digest.of(Bytes.utf8("content " + number)), FEW));

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A [Window] on a simulated line with a rate, a delay, a queue in the router and a loss, on a virtual clock.
+/// A [CongestionWindow] on a simulated line with a rate, a delay, a queue in the router and a loss, on a virtual clock.
 final class LineSimulationTest {
     private static final int PACKET_BYTES = 1400;
     private static final long SECOND = 1_000_000_000;
 
     private final VirtualTime time = new VirtualTime();
     private final PeerLine line = new PeerLines(time::nowNanos).to(new NodeId("far"));
-    private final Window window = line.contents();
+    private final CongestionWindow window = line.contents();
     private final Random random = new Random(53);
     private long bytesPerSecond;
     private long roundTripNanos;
@@ -42,7 +42,7 @@ final class LineSimulationTest {
     /// A lost packet crosses the line again a round trip later, and holds back all behind it, as in TCP.
     private void fill() {
         while (window.hasRoom()) {
-            Window.Flight flight = window.begin(partBytes > 0 ? partBytes : window.partBytes());
+            CongestionWindow.Flight flight = window.begin(partBytes > 0 ? partBytes : window.partBytes());
             long askedNanos = time.nowNanos() + roundTripNanos / 2;
             longestQueueNanos = Math.max(longestQueueNanos, freeNanos - askedNanos);
             long lost = IntStream.range(0, flight.bytes() / PACKET_BYTES)

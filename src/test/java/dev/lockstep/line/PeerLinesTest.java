@@ -17,8 +17,8 @@ final class PeerLinesTest {
 
     private void far(NodeId peer, int bytesPerSecond) {
         lines.to(peer).measured(Duration.ofMillis(30));
-        Window window = lines.to(peer).contents();
-        Window.Flight flight = window.begin(bytesPerSecond);
+        CongestionWindow window = lines.to(peer).contents();
+        CongestionWindow.Flight flight = window.begin(bytesPerSecond);
         nowNanos += 1_000_000_000;
         window.arrived(flight);
         window.end(flight);

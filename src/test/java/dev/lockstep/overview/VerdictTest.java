@@ -258,7 +258,7 @@ final class VerdictTest {
         assertThat(verdict.text())
                 .isEqualTo("48 213 entries, 61.4 GB. Any two nodes may fail without a change being held up.");
         assertThat(verdict.when()).isNull();
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.OK, "in step", null));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OK, "in step", null));
     }
 
     @Test
@@ -286,7 +286,7 @@ final class VerdictTest {
                         + " vault brings itself up to date when it is back.");
         assertThat(verdict.steps().getFirst().command()).isEqualTo("ssh 10.0.0.5 systemctl restart lockstep");
         assertThat(verdict.steps().getLast().page()).isEqualTo("nodes/vault");
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.OFF, "no answer for 12 minutes", null));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OFF, "no answer for 12 minutes", null));
     }
 
     @Test
@@ -340,7 +340,7 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("The disk of studio is full.");
         assertThat(verdict.text()).startsWith("1 204 entries cannot be placed there.");
         assertThat(verdict.also()).isEmpty();
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.LATER, "disk full", "1 204 entries wait"));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk full", "1 204 entries wait"));
     }
 
     @Test
@@ -348,7 +348,7 @@ final class VerdictTest {
         well("web1", "web2");
         member("studio", Speed.NONE, report -> report.setDiskBytes(500_000_000).setFreeBytes(20_000_000));
         assertThat(verdict().title()).isEqualTo("The disk of studio is nearly full.");
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.LATER, "disk nearly full", "20.0 MB free"));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk nearly full", "20.0 MB free"));
 
         change(last -> new MemberFacts(
                 "studio",
@@ -433,7 +433,8 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("studio is catching up. Nothing to do.");
         assertThat(verdict.text())
                 .isEqualTo("It was started 40 seconds ago and lacks 1 877 of 184 220 changes: about 12 seconds.");
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.BUSY, "1 877 changes behind", "started 40 seconds ago"));
+        assertThat(last())
+                .isEqualTo(new MemberCondition(Severity.BUSY, "1 877 changes behind", "started 40 seconds ago"));
     }
 
     @Test
@@ -444,7 +445,7 @@ final class VerdictTest {
                 Speed.NONE,
                 report -> report.setPlacedIndex(COMMITTED - 300).setToPlace(300));
         assertThat(verdict().kind()).isEqualTo("well");
-        assertThat(last()).isEqualTo(new MemberCondition(Tone.OK, "at work", "300 changes left"));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OK, "at work", "300 changes left"));
         busyFor(5_000);
         assertThat(verdict().kind()).isEqualTo("behind");
     }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.verify.FolderAudit;
@@ -32,10 +32,10 @@ final class CompareAgainTest {
         try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
             Files.writeString(solo.folder.resolve("second"), "text");
             Stamp stamp = Objects.requireNonNull(root.stat(SECOND));
-            Spot spot = new Spot(Inode.ROOT, Name.of("second"));
+            DiskName diskName = new DiskName(Inode.ROOT, Name.of("second"));
             IndexRecord main =
                     Objects.requireNonNull(solo.index.main(solo.entry("first").id()));
-            solo.index.put(main.on(Inode.of(stamp, spot)).at(spot).seen(stamp, true));
+            solo.index.put(main.on(Inode.of(stamp, diskName)).at(diskName).seen(stamp, true));
             solo.index.put(main);
             FolderAudit audit = new FolderAudit(SoloFolder.SELF, solo.catalog, solo.index, root);
             solo.awaitSettled();

@@ -60,7 +60,7 @@ final class DeletedDirectoryTest {
         Stream.concat(IntStream.range(0, FILES).mapToObj(i -> "d/f" + i), Stream.of("d"))
                 .forEach(path -> {
                     Entry entry = solo.entry(path);
-                    changes.add(new Change.Delete(entry.id(), entry.revision(), solo.place(path)));
+                    changes.add(new Change.Delete(entry.id(), entry.revision(), solo.entryPath(path)));
                 });
         solo.peerCommits(changes);
     }

@@ -137,7 +137,7 @@ class DeletionProofTest {
         solo.stop();
         Files.move(solo.folder.resolve("d"), home.resolve("aside"));
         Entry file = solo.entry("d/f0");
-        Change delete = new Change.Delete(file.id(), file.revision(), solo.place("d/f0"));
+        Change delete = new Change.Delete(file.id(), file.revision(), solo.entryPath("d/f0"));
         solo.launch();
         var _ = solo.ended(solo.replica().propose(List.of(RelativePath.of("d/f0")), delete, Optional.empty(), ""));
         scan();

@@ -6,10 +6,10 @@ import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,13 +84,17 @@ final class FullProposalsTest {
 
     /// Makes a directory, if `expected` files of hundreds of directories each do not exist.
     private CompletableFuture<Optional<Outcome>> make(String name, int expected) {
-        Place.Ancestor step = new Place.Ancestor(EntryId.ROOT, Name.of("x".repeat(Name.BYTES_MAX)));
+        EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("x".repeat(Name.BYTES_MAX)));
         List<Change.Expected> absent = IntStream.range(0, expected)
-                .mapToObj(number -> new Place(Collections.nCopies(600, step), Name.of("f" + number)))
-                .map(place -> new Change.Expected(place, Optional.empty(), Revision.NONE))
+                .mapToObj(number -> new EntryPath(Collections.nCopies(600, step), Name.of("f" + number)))
+                .map(entryPath -> new Change.Expected(entryPath, Optional.empty(), Revision.NONE))
                 .toList();
         Change put = new Change.Put(
-                solo.place(name), Optional.empty(), Revision.NONE, new Content.Directory(), new Attributes(0755, 0));
+                solo.entryPath(name),
+                Optional.empty(),
+                Revision.NONE,
+                new Content.Directory(),
+                new Attributes(0755, 0));
         return solo.replica().propose(List.of(), new Change.Conditional(absent, List.of(put)), Optional.empty(), "");
     }
 

@@ -54,7 +54,7 @@ final class GrowingFilesTest {
         Entry before = solo.entry("list");
         solo.peerCommits(
                 new Change.Put(
-                        solo.place("list"),
+                        solo.entryPath("list"),
                         Optional.of(before.id()),
                         before.revision(),
                         SoloFolder.file(whole),

@@ -102,7 +102,7 @@ final class KeptAttributesTest {
     private void peerMakes(String path, Content content, String... contents) {
         Attributes attributes = new Attributes(0640, 1);
         solo.peerCommits(
-                new Change.Put(solo.place(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
         solo.until(() -> stamp(path) != null);
     }
 
@@ -111,7 +111,7 @@ final class KeptAttributesTest {
         Attributes attributes = new Attributes(mode, 2);
         solo.peerCommits(
                 new Change.Put(
-                        solo.place(path),
+                        solo.entryPath(path),
                         Optional.of(before.id()),
                         before.revision(),
                         SoloFolder.file(text),

@@ -81,8 +81,8 @@ final class LargeChangesTest {
 
     private CompletableFuture<Optional<Outcome>> create(String name) {
         Attributes attributes = new Attributes(0644, 1_000_000_000L);
-        Change put =
-                new Change.Put(solo.place(name), Optional.empty(), Revision.NONE, SoloFolder.file(name), attributes);
+        Change put = new Change.Put(
+                solo.entryPath(name), Optional.empty(), Revision.NONE, SoloFolder.file(name), attributes);
         return solo.replica().propose(List.of(RelativePath.of(name)), put, Optional.of(Bytes.utf8(name)), "");
     }
 

@@ -2,9 +2,9 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Name;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class OlderAsideTest {
         IndexRecord record = Objects.requireNonNull(solo.recorded("a"));
         Name name = Name.of("aside-" + record.id());
         Path aside = Files.move(solo.folder.resolve("a"), solo.state.resolve("staged/" + name));
-        solo.index.put(record.at(new Spot(Inode.ASIDE, name)));
+        solo.index.put(record.at(new DiskName(Inode.ASIDE, name)));
         Files.writeString(aside.resolve("new"), "two");
 
         solo.startAfterKill();

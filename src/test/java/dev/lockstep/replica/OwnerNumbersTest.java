@@ -207,7 +207,7 @@ final class OwnerNumbersTest {
     private void peerMakes(String path, Content content, int mode, String owner, String... contents) {
         Attributes attributes = new Attributes(mode, 1, owner, owner);
         solo.peerCommits(
-                new Change.Put(solo.place(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
     }
 
     private void peerSets(String path, Attributes to) {

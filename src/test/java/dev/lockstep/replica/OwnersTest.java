@@ -121,7 +121,7 @@ final class OwnersTest {
         Entry before = solo.entry("f");
         solo.peerCommits(
                 new Change.Put(
-                        solo.place("f"),
+                        solo.entryPath("f"),
                         Optional.of(before.id()),
                         before.revision(),
                         SoloFolder.file("two"),
@@ -462,13 +462,13 @@ final class OwnersTest {
     private void peerMakes(String path, Content content, int mode, String group, String... contents) {
         Attributes attributes = new Attributes(mode, 1, "", group);
         solo.peerCommits(
-                new Change.Put(solo.place(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
     }
 
     private void peerMakes(String path, Content content, String owner, String... contents) {
         Attributes attributes = new Attributes(0640, 1, owner, owner);
         solo.peerCommits(
-                new Change.Put(solo.place(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
     }
 
     private Change owners(String path, String owner, String group) {

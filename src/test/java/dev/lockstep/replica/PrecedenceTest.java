@@ -102,8 +102,9 @@ final class PrecedenceTest {
         node.awaitSettled();
         Content.File gone = new Content.File(Digest.of(Bytes.utf8("on a former server")), 100_000);
         node.peerCommits(new Change.Put(
-                node.place("edited"), Optional.of(edited.id()), edited.revision(), gone, edited.attributes()));
-        node.peerCommits(new Change.Put(node.place("new"), Optional.empty(), Revision.NONE, gone, edited.attributes()));
+                node.entryPath("edited"), Optional.of(edited.id()), edited.revision(), gone, edited.attributes()));
+        node.peerCommits(
+                new Change.Put(node.entryPath("new"), Optional.empty(), Revision.NONE, gone, edited.attributes()));
         node.contents().lost().set(List.of(gone.digest()));
 
         Files.writeString(node.folder.resolve("edited"), "saved again");
@@ -281,7 +282,7 @@ final class PrecedenceTest {
         SoloFolder node = reader();
         serve(node, LARGE);
         node.peerCommits(new Change.Put(
-                node.place("app.log"),
+                node.entryPath("app.log"),
                 Optional.empty(),
                 Revision.NONE,
                 SoloFolder.file(LARGE),

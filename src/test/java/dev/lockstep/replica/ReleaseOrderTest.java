@@ -59,7 +59,11 @@ final class ReleaseOrderTest {
         Entry before = solo.entry("site");
         String text = target.replace("FOLDER", solo.folder.toString());
         solo.peerCommits(new Change.Put(
-                solo.place("site"), Optional.of(before.id()), before.revision(), link(text), new Attributes(0777, 1)));
+                solo.entryPath("site"),
+                Optional.of(before.id()),
+                before.revision(),
+                link(text),
+                new Attributes(0777, 1)));
         solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(Files.readSymbolicLink(link)).hasToString("site.1");
@@ -75,14 +79,14 @@ final class ReleaseOrderTest {
         solo.start();
         Entry page = solo.entry("site.2/f0");
         solo.peerCommits(new Change.Put(
-                solo.place("site.2/f0"),
+                solo.entryPath("site.2/f0"),
                 Optional.of(page.id()),
                 page.revision(),
                 SoloFolder.file(LARGE),
                 new Attributes(0644, 1_000_000_000L)));
         Entry before = solo.entry("site");
         solo.peerCommits(new Change.Put(
-                solo.place("site"),
+                solo.entryPath("site"),
                 Optional.of(before.id()),
                 before.revision(),
                 link("site.2"),
@@ -104,7 +108,8 @@ final class ReleaseOrderTest {
         Attributes attributes = new Attributes(0777, 1);
         for (String name : List.of("site.2", "site.1", "nowhere", ".", "..", "/etc")) {
             String at = "to" + name.replace('/', '_');
-            solo.peerCommits(new Change.Put(solo.place(at), Optional.empty(), Revision.NONE, link(name), attributes));
+            solo.peerCommits(
+                    new Change.Put(solo.entryPath(at), Optional.empty(), Revision.NONE, link(name), attributes));
         }
         for (String name : List.of("tosite.1", "tonowhere", "to..", "to_etc")) {
             solo.until(() -> Files.isSymbolicLink(solo.folder.resolve(name)));
@@ -120,8 +125,8 @@ final class ReleaseOrderTest {
         solo.start();
         lackLargeFile();
         solo.peerCommits(new Change.Move(List.of(
-                new Change.Relocation(solo.entry("site.1").id(), solo.place("site.2")),
-                new Change.Relocation(solo.entry("site.2").id(), solo.place("site.1")))));
+                new Change.Relocation(solo.entry("site.1").id(), solo.entryPath("site.2")),
+                new Change.Relocation(solo.entry("site.2").id(), solo.entryPath("site.1")))));
         solo.otherPeerCreates("later", "placed");
         solo.until(() -> Files.exists(solo.folder.resolve("later")));
         assertThat(solo.folder.resolve("site.1/f0")).hasContent("site.10");
@@ -137,9 +142,9 @@ final class ReleaseOrderTest {
         lackLargeFile();
         solo.peerCommits(List.of(
                 new Change.Move(
-                        List.of(new Change.Relocation(solo.entry("site.1").id(), solo.place("old")))),
+                        List.of(new Change.Relocation(solo.entry("site.1").id(), solo.entryPath("old")))),
                 new Change.Put(
-                        solo.place("site.1"),
+                        solo.entryPath("site.1"),
                         Optional.empty(),
                         Revision.NONE,
                         link("site.2"),
@@ -180,7 +185,7 @@ final class ReleaseOrderTest {
 
     private void lackLargeFile() {
         Change large = new Change.Put(
-                solo.place("site.2/large"),
+                solo.entryPath("site.2/large"),
                 Optional.empty(),
                 Revision.NONE,
                 SoloFolder.file(LARGE),

@@ -170,8 +170,8 @@ final class ReplacedFilesTest {
         solo.awaitSettled();
         Map<String, Integer> last = lastEvents(() -> {
             solo.peerCommits(new Change.Move(List.of(
-                    new Change.Relocation(solo.entry("a").id(), solo.place("b")),
-                    new Change.Relocation(solo.entry("b").id(), solo.place("a")))));
+                    new Change.Relocation(solo.entry("a").id(), solo.entryPath("b")),
+                    new Change.Relocation(solo.entry("b").id(), solo.entryPath("a")))));
             solo.until(() -> Files.readString(file).equals("two"));
         });
         assertThat(last).containsOnlyKeys("a", "b").doesNotContainValue(Inotify.MOVED_FROM);

@@ -11,8 +11,8 @@ import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Name;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Revision;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
@@ -212,7 +212,7 @@ final class SyncPointsTest {
     private void peerCreates(String name, String content) {
         solo.peerCommits(
                 new Change.Put(
-                        new Place(List.of(), Name.of(name)),
+                        new EntryPath(List.of(), Name.of(name)),
                         Optional.empty(),
                         Revision.NONE,
                         SoloFolder.file(content),

@@ -11,9 +11,9 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -46,11 +46,11 @@ public final class Edited {
         return catalog.read(view -> view.find(RelativePath.of(name)));
     }
 
-    private static Place place(String name) {
+    private static EntryPath entryPath(String name) {
         RelativePath path = RelativePath.of(name);
-        return new Place(
+        return new EntryPath(
                 path.parent().names().stream()
-                        .map(above -> new Place.Ancestor(EntryId.ROOT, above))
+                        .map(above -> new EntryPath.Ancestor(EntryId.ROOT, above))
                         .toList(),
                 path.name());
     }
@@ -59,7 +59,7 @@ public final class Edited {
         Optional<Entry> before = at(name);
         commit(
                 new Change.Put(
-                        place(name),
+                        entryPath(name),
                         before.map(Entry::id),
                         before.map(Entry::revision).orElse(Revision.NONE),
                         new Content.File(digest(text), bytes(text).size()),
@@ -78,7 +78,7 @@ public final class Edited {
 
     public void delete(String name, long atMillis) {
         Entry entry = at(name).orElseThrow();
-        commit(new Change.Delete(entry.id(), entry.revision(), place(name)), atMillis);
+        commit(new Change.Delete(entry.id(), entry.revision(), entryPath(name)), atMillis);
     }
 
     private void commit(Change change, long atMillis) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.catalog.Applied;
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.CatalogAsOf;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.catalog.MemoryStore;
-import dev.lockstep.catalog.Past;
 import dev.lockstep.catalog.RandomProposals;
 import dev.lockstep.effort.Effort;
 import dev.lockstep.model.Attributes;
@@ -18,10 +18,10 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
-import dev.lockstep.model.Place;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -72,7 +72,7 @@ final class RewindTest {
         private void write(NodeId node, int file, String text) {
             Optional<Entry> before = catalog.read(view -> view.find(path(file)));
             Change put = new Change.Put(
-                    new Place(List.of(), path(file).name()),
+                    new EntryPath(List.of(), path(file).name()),
                     before.map(Entry::id),
                     before.map(Entry::revision).orElse(Revision.NONE),
                     content(text),
@@ -91,13 +91,13 @@ final class RewindTest {
         }
 
         /// @param othersEvery between so many steps, others make a change; 0 for never
-        private List<Rewinding.Left> rewind(long to, int othersEvery) {
+        private List<RewindResult.Left> rewind(long to, int othersEvery) {
             return rewind(to, null, othersEvery);
         }
 
-        private List<Rewinding.Left> rewind(long to, @Nullable NodeId node, int othersEvery) {
+        private List<RewindResult.Left> rewind(long to, @Nullable NodeId node, int othersEvery) {
             return catalog.walk(planned -> {
-                Past past = planned.before(to, node);
+                CatalogAsOf past = planned.before(to, node);
                 Rewind rewind = new Rewind(past.view(), planned, past.changed());
                 int steps = 0;
                 while (true) {

@@ -287,7 +287,7 @@ final class Ledger {
 
     private void requireNoDamage(SimulatedMachine machine, Change change) {
         if (change.first() instanceof Change.Put put && put.content() instanceof Content.File file) {
-            RelativePath path = put.place().path();
+            RelativePath path = put.entryPath().path();
             Inode inode = machine.disk().findOrNull(machine.folder(), path);
             // Else it is another file that stood there.
             boolean isSame =

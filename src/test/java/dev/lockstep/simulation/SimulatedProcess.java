@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node on its machine: the production rooms, from start to kill.
+/// One run of a node on its machine: the production code, from start to kill.
 final class SimulatedProcess {
     static final Duration RESCAN_EVERY = Duration.ofSeconds(15);
     private static final Duration CATCH_UP_RETRY = Duration.ofMillis(20);

@@ -17,11 +17,11 @@ import dev.lockstep.model.Retention;
 import dev.lockstep.node.HolderSurvey;
 import dev.lockstep.node.JoiningFolder;
 import dev.lockstep.query.LogProgress;
-import dev.lockstep.retention.Deposit;
 import dev.lockstep.retention.HistoryKeeper;
 import dev.lockstep.retention.HolderCount;
 import dev.lockstep.retention.Redundancy;
 import dev.lockstep.retention.StagedSweep;
+import dev.lockstep.retention.WitnessStore;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
 import java.io.IOException;
@@ -113,11 +113,11 @@ final class SimulatedUpkeep {
             }
         }
         if (process.machine().isWitness()) {
-            Deposit deposit = new Deposit(process.contents(), new WitnessedServers());
-            process.contents().makesRoom(deposit);
-            repeat(Deposit.ROUND, () -> {
-                deposit.tryRound();
-                return Deposit.ROUND;
+            WitnessStore witnessStore = new WitnessStore(process.contents(), new WitnessedServers());
+            process.contents().makesRoom(witnessStore);
+            repeat(WitnessStore.ROUND, () -> {
+                witnessStore.tryRound();
+                return WitnessStore.ROUND;
             });
             return;
         }
@@ -182,7 +182,7 @@ final class SimulatedUpkeep {
         public void close() {}
     }
 
-    private final class WitnessedServers implements Deposit.Servers {
+    private final class WitnessedServers implements WitnessStore.Servers {
         @Override
         public Set<Digest> everywhere(List<Digest> contents) {
             Holders holders = process.transfer().search().holders(contents);

@@ -122,7 +122,7 @@ final class Soak {
         };
     }
 
-    /// The rooms warn of what a simulation does on purpose.
+    /// The packages warn of the faults that a simulation causes on purpose.
     static void silence() {
         ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.OFF);
     }

@@ -2,8 +2,8 @@ package dev.lockstep.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.line.CongestionWindow;
 import dev.lockstep.line.PeerLines;
-import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.NodeId;
@@ -176,7 +176,7 @@ final class SitesTest {
     @Test
     void smallContentOvertakesALargeOneInTheQueue() {
         PeerLines lines = new PeerLines(() -> 0);
-        Window window = lines.to(new NodeId("far")).contents();
+        CongestionWindow window = lines.to(new NodeId("far")).contents();
         FetchQueue queue = new FetchQueue(window, lines.receiving());
         List<String> started = new ArrayList<>();
         CompletableFuture<Bytes> answer = new CompletableFuture<>();

@@ -3,7 +3,7 @@ package dev.lockstep.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.content.Part;
+import dev.lockstep.content.Chunk;
 import dev.lockstep.content.Verified;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -61,7 +61,7 @@ final class TransferTest {
     void onlyWhatChangedTravels() throws IOException {
         byte[] changed = before.clone();
         changed[BYTES / 2] ^= 1;
-        assertThat(fetch(changed)).isLessThan(2 * Part.LENGTH_MAX);
+        assertThat(fetch(changed)).isLessThan(2 * Chunk.LENGTH_MAX);
     }
 
     @Test
@@ -69,7 +69,7 @@ final class TransferTest {
         byte[] changed = Arrays.copyOf(before, BYTES - 100_000);
         Arrays.fill(changed, BYTES / 2, BYTES / 2 + 300_000, (byte) 0);
 
-        assertThat(fetch(changed)).isLessThan(3 * Part.LENGTH_MAX);
+        assertThat(fetch(changed)).isLessThan(3 * Chunk.LENGTH_MAX);
         assertThat(Arrays.mismatch(
                         Files.readAllBytes(home.resolve("here/state/staged/" + Digest.of(Bytes.wrap(changed)))),
                         changed))
@@ -80,7 +80,7 @@ final class TransferTest {
     void whatHasMovedInTheFileDoesNotTravel() throws IOException {
         byte[] longer = Arrays.copyOf(before, BYTES + 100);
         System.arraycopy(before, 0, longer, 100, BYTES);
-        assertThat(fetch(longer)).isLessThan(4 * Part.LENGTH_MAX);
+        assertThat(fetch(longer)).isLessThan(4 * Chunk.LENGTH_MAX);
     }
 
     @Test
@@ -114,7 +114,7 @@ final class TransferTest {
     @Test
     void largeFileTravelsOverAStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
-        assertThat(fetch(random(BYTES + 5))).isLessThan(Part.LENGTH_MAX);
+        assertThat(fetch(random(BYTES + 5))).isLessThan(Chunk.LENGTH_MAX);
     }
 
     @Test
@@ -125,10 +125,10 @@ final class TransferTest {
 
     @Test
     void onlyWhatChangedTravelsOverAStream() throws IOException {
-        streamBytesMax = 2 * Part.LENGTH_MAX;
+        streamBytesMax = 2 * Chunk.LENGTH_MAX;
         byte[] changed = before.clone();
         changed[BYTES / 2] ^= 1;
-        assertThat(fetch(changed)).isLessThan(Part.LENGTH_MAX);
+        assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
     /// A node of an older build answers no question about streams.

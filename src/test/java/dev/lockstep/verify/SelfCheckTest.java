@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.MemoryIndexStore;
-import dev.lockstep.index.Spot;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -75,11 +75,11 @@ final class SelfCheckTest {
     private void write(String name, String content, String agreed) throws IOException {
         Files.writeString(folder.resolve(name), content);
         Stamp stamp = Objects.requireNonNull(root.stat(RelativePath.of(name)));
-        Spot spot = new Spot(Inode.ROOT, Name.of(name));
+        DiskName diskName = new DiskName(Inode.ROOT, Name.of(name));
         index.put(new IndexRecord(
                 new EntryId(index.entries() + 1),
-                Inode.of(stamp, spot),
-                spot,
+                Inode.of(stamp, diskName),
+                diskName,
                 new Content.File(Digest.of(Bytes.utf8(agreed)), agreed.length()),
                 new Revision(1, 0),
                 new Attributes(0644, 0),
@@ -90,8 +90,8 @@ final class SelfCheckTest {
     }
 
     private void start(Duration every) {
-        Pace.Rest rest = time -> rested = rested.plus(time);
-        Pace pace = new Pace(() -> nowNanos += 1_000_000, rest);
+        ReadThrottle.Rest rest = time -> rested = rested.plus(time);
+        ReadThrottle pace = new ReadThrottle(() -> nowNanos += 1_000_000, rest);
         scrub = new Scrub(index, root, (record, now) -> damaged.add(index.path(record)), pace);
         OldContentCheck old = new OldContentCheck() {
             @Override
@@ -219,7 +219,7 @@ final class SelfCheckTest {
     void readingTakesATwentiethOfTheTime() {
         long[] nowNanos = {0};
         Duration[] waited = {Duration.ZERO};
-        Pace pace = new Pace(() -> nowNanos[0], time -> waited[0] = waited[0].plus(time));
+        ReadThrottle pace = new ReadThrottle(() -> nowNanos[0], time -> waited[0] = waited[0].plus(time));
         for (int i = 0; i < 100; i++) {
             nowNanos[0] += Duration.ofMillis(50).toNanos();
             pace.accept(1 << 16);

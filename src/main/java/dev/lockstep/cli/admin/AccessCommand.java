@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -85,7 +85,7 @@ public final class AccessCommand implements Callable<Integer> {
         private String add(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
-                Responses.Done added = node.post("/v1/access/add", new Orders.Grant(name, role, secret), TIMEOUT)
+                Responses.Done added = node.post("/v1/access/add", new RequestBodies.Grant(name, role, secret), TIMEOUT)
                         .as(Responses.Done.class);
                 String taken = Objects.requireNonNullElse(added.command(), "");
                 if (!secret.isEmpty() && !secret.equals(taken)) {
@@ -129,7 +129,7 @@ public final class AccessCommand implements Callable<Integer> {
 
         private int remove(ApiClient node, String where) throws IOException {
             return ApiOptions.print(
-                    node.post("/v1/access/remove", new Orders.Revoke(name), TIMEOUT),
+                    node.post("/v1/access/remove", new RequestBodies.Revoke(name), TIMEOUT),
                     "the credential of " + name + " has ended" + where);
         }
     }

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -93,8 +93,8 @@ public final class DashboardCommand implements Callable<Integer> {
     private int add(ApiClient node, List<Link> links) throws IOException {
         String link;
         try {
-            Responses.Done made =
-                    node.post(LINK, new Orders.SignIn(role, name), TIMEOUT).as(Responses.Done.class);
+            Responses.Done made = node.post(LINK, new RequestBodies.SignIn(role, name), TIMEOUT)
+                    .as(Responses.Done.class);
             link = Objects.requireNonNullElse(made.command(), "");
         } catch (ApiClient.Refused refused) {
             if (isForAll) {

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiOptions;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -16,6 +16,6 @@ public final class InviteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return api.order("/v1/members/invite", new Orders.Empty(), Duration.ofSeconds(60), "");
+        return api.order("/v1/members/invite", new RequestBodies.Empty(), Duration.ofSeconds(60), "");
     }
 }

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -102,7 +102,7 @@ public final class MembersCommand implements Callable<Integer> {
         public Integer call() throws InterruptedException {
             return api.order(
                     "/v1/members/replace",
-                    new Orders.Dismiss(node, isForced),
+                    new RequestBodies.Dismiss(node, isForced),
                     CHANGE_TIMEOUT,
                     "the old store of " + node + " is out; start " + node
                             + " with its usual command and it joins again");
@@ -128,14 +128,15 @@ public final class MembersCommand implements Callable<Integer> {
         public Integer call() throws InterruptedException {
             return api.order(
                     "/v1/members/address",
-                    new Orders.Readdress(node, address),
+                    new RequestBodies.Readdress(node, address),
                     CHANGE_TIMEOUT,
                     node + " is looked for at " + address);
         }
     }
 
     public static int remove(ApiClient client, String node, boolean isForced) throws IOException {
-        ApiClient.Answer answer = client.post("/v1/members/remove", new Orders.Dismiss(node, isForced), CHANGE_TIMEOUT);
+        ApiClient.Answer answer =
+                client.post("/v1/members/remove", new RequestBodies.Dismiss(node, isForced), CHANGE_TIMEOUT);
         if (answer.statusCode() == HttpURLConnection.HTTP_OK
                 && Boolean.FALSE.equals(answer.as(Responses.Done.class).changed())) {
             LogFormat.tell(LogFormat.UNCHANGED + node + " was removed before");

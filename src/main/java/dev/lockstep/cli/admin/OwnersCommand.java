@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -61,7 +61,7 @@ public final class OwnersCommand implements Callable<Integer> {
     private int agree(ApiClient client) throws IOException {
         ApiClient.Answer response = client.post(
                 "/v1/owners/numbers",
-                new Orders.UseNumbers(isConverting),
+                new RequestBodies.UseNumbers(isConverting),
                 isConverting ? CONVERT_TIMEOUT : AGREE_TIMEOUT);
         if (response.statusCode() != HttpURLConnection.HTTP_OK) {
             throw new IOException(response.refusal().getMessage());

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.text.ExitCode;
@@ -52,7 +52,10 @@ public final class ResumeCommand implements Callable<Integer> {
 
     private int resume(ApiClient node) throws IOException {
         return ApiOptions.print(
-                node.post(isRestore ? "/v1/deletions/restore" : "/v1/deletions/resume", new Orders.Empty(), TIMEOUT),
+                node.post(
+                        isRestore ? "/v1/deletions/restore" : "/v1/deletions/resume",
+                        new RequestBodies.Empty(),
+                        TIMEOUT),
                 isRestore ? "the missing files are placed again; lockstep status shows how far" : "deletions go on");
     }
 }

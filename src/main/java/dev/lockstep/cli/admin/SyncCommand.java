@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.PathArgument;
@@ -89,7 +89,8 @@ public final class SyncCommand implements Callable<Integer> {
         for (Duration round = FIRST_ROUND; ; round = shorter(round.multipliedBy(2), ROUND_MAX)) {
             long begun = System.nanoTime();
             long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
-            ApiClient.Answer response = client.post(uri, new Orders.Gather(isScan, millis), round.plus(ANSWER_MAX));
+            ApiClient.Answer response =
+                    client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ANSWER_MAX));
             if (response.statusCode() == 404) {
                 throw new IOException("the node runs an older build, which lacks --from-all: restart it with this one");
             }
@@ -125,7 +126,7 @@ public final class SyncCommand implements Callable<Integer> {
     }
 
     private int commit(ApiClient client) throws IOException {
-        Orders.Sync order = new Orders.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
+        RequestBodies.Sync order = new RequestBodies.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
         ApiClient.Answer response = client.post("/v1/sync", order, Duration.ofSeconds(2L * timeoutSeconds));
         SyncReport report = response.as(SyncReport.class);
         if (isJson) {

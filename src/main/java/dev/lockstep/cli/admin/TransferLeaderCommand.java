@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
@@ -33,11 +33,14 @@ public final class TransferLeaderCommand implements Callable<Integer> {
         }
         if (isUnpinned) {
             return api.order(
-                    "/v1/leader/unpin", new Orders.Empty(), Duration.ofSeconds(40), "the cluster chooses its leader");
+                    "/v1/leader/unpin",
+                    new RequestBodies.Empty(),
+                    Duration.ofSeconds(40),
+                    "the cluster chooses its leader");
         }
         return api.order(
                 isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",
-                new Orders.Lead(node),
+                new RequestBodies.Lead(node),
                 Duration.ofSeconds(40),
                 node + (isPinned ? " leads, and is pinned" : " leads"));
     }

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.admin;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.text.ExitCode;
@@ -38,7 +38,7 @@ public final class VerifyCommand implements Callable<Integer> {
             System.err.println("lockstep: comparing all folders ...");
             ApiClient.Answer response = isDeep
                     ? deep(client)
-                    : client.post("/v1/verify", new Orders.Verify(false, false, null), Duration.ofMinutes(2));
+                    : client.post("/v1/verify", new RequestBodies.Verify(false, false, null), Duration.ofMinutes(2));
             VerifyReport report = response.as(VerifyReport.class);
             System.out.println(isJson ? response.text() : text(report));
             return report.same() ? ExitCode.OK : ExitCode.FAILED;
@@ -48,7 +48,7 @@ public final class VerifyCommand implements Callable<Integer> {
     /// Repeats the request until all nodes have read all contents.
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
         for (boolean isContinued = false; ; isContinued = true) {
-            Orders.Verify order = new Orders.Verify(true, isContinued, STEP.toMillis());
+            RequestBodies.Verify order = new RequestBodies.Verify(true, isContinued, STEP.toMillis());
             ApiClient.Answer response = client.post("/v1/verify", order, Duration.ofMinutes(2));
             if (response.statusCode() != HttpURLConnection.HTTP_ACCEPTED) {
                 return response;

@@ -1,7 +1,7 @@
 package dev.lockstep.cli.client;
 
-import dev.lockstep.api.Orders;
 import dev.lockstep.api.RecordJson;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.config.FolderSwitch;
 import dev.lockstep.cli.config.Folders;
@@ -344,14 +344,15 @@ public final class ApiClient {
         }
     }
 
-    /// @param order one of [Orders]
+    /// @param order one of [RequestBodies]
     public Answer post(String path, Record order, Duration timeout) throws IOException {
         return post(path, order, timeout, null);
     }
 
     /// Waits until the changes so far are in the folder of every server that answers.
     public Answer sync(Duration patience) throws IOException {
-        return post("/v1/sync", new Orders.Sync(false, true, false, patience.toMillis()), patience.multipliedBy(2));
+        return post(
+                "/v1/sync", new RequestBodies.Sync(false, true, false, patience.toMillis()), patience.multipliedBy(2));
     }
 
     /// @return must be closed by the caller
@@ -376,7 +377,7 @@ public final class ApiClient {
 
     /// @param ifMatch required current revision, null for any
     public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
-        return post(path, new Orders.Timed(timeout.toMillis()), timeout, ifMatch);
+        return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);
     }
 
     private Answer post(String path, Record order, Duration timeout, @Nullable String ifMatch) throws IOException {

@@ -6,7 +6,7 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
 import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.query.Listing;
 import dev.lockstep.verify.GatherReport;
@@ -156,7 +156,9 @@ public final class VolumeNode implements NodeApi {
     @Override
     public Gathered gather(String path, Duration patience) throws IOException {
         GatherReport report = client().post(
-                        uri("gather", path), new Orders.Gather(false, patience.toMillis()), patience.plus(ANSWER_MAX))
+                        uri("gather", path),
+                        new RequestBodies.Gather(false, patience.toMillis()),
+                        patience.plus(ANSWER_MAX))
                 .as(GatherReport.class);
         boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
         return new Gathered(
@@ -166,15 +168,15 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public void rewind(String path, long to, long now) throws IOException {
-        Orders.Revert order = new Orders.Revert(Long.toString(to), "", true, false, now);
+        RequestBodies.Revert order = new RequestBodies.Revert(Long.toString(to), "", true, false, now);
         try (InputStream lines = client().openPost(uri("rewind", path), order)) {
-            Responses.Rewound result = ApiClient.read(RewindOrder.last(lines), Responses.Rewound.class);
+            Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
             if (result.undo() == null) {
                 throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "
                         + Objects.toString(result.error(), "the node ended the connection")
                         + "; the same command continues from there");
             }
-            RewindOrder.showLeft(result);
+            RewindRequest.showLeft(result);
         } catch (ApiClient.Refused refused) {
             // The volume had no directory.
             if (refused.statusCode() != HTTP_NOT_FOUND) {

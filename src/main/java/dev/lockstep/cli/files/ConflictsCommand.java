@@ -1,6 +1,6 @@
 package dev.lockstep.cli.files;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -142,8 +142,8 @@ public final class ConflictsCommand implements Callable<Integer> {
         }
 
         private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
-            Orders.Decide order =
-                    new Orders.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
+            RequestBodies.Decide order =
+                    new RequestBodies.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
             ApiClient.Answer answer = client.post("/v1/conflicts/settle", order, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()

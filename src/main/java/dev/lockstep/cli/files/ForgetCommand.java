@@ -1,6 +1,6 @@
 package dev.lockstep.cli.files;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.PathArgument;
 import dev.lockstep.cli.text.Amount;
@@ -33,7 +33,7 @@ public final class ForgetCommand implements Callable<Integer> {
         return api.run(client -> {
             String uri = "/v1/forget/" + PathArgument.parse(path, client).uri();
             return ApiOptions.print(
-                    client.post(uri, new Orders.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
+                    client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
                     "not replicated any more");
         });
     }

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.files;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.Marks;
@@ -77,7 +77,8 @@ public final class MarkCommand implements Callable<Integer> {
 
     /// A log index with everything that is in the folder of the node.
     private static String now(ApiClient client) throws IOException {
-        ApiClient.Answer answer = client.post("/v1/sync", new Orders.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
+        ApiClient.Answer answer =
+                client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
         if (answer.statusCode() != 200) {
             throw new IOException("not everything in the folder is agreed yet: see lockstep sync");
         }

@@ -4,7 +4,7 @@ import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.PathArgument;
-import dev.lockstep.cli.client.RewindOrder;
+import dev.lockstep.cli.client.RewindRequest;
 import dev.lockstep.cli.client.VolumeOption;
 import dev.lockstep.cli.text.Amount;
 import dev.lockstep.cli.text.ExitCode;
@@ -85,7 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
     ///
     /// @param refusal the response for a file
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
-        RewindOrder order = new RewindOrder(client, uri, "deletion", "", false);
+        RewindRequest order = new RewindRequest(client, uri, "deletion", "", false);
         ApiClient.Answer planned = order.plan();
         if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Responses.Preview.class))) {
             return ApiOptions.refused(refusal);

@@ -5,7 +5,7 @@ import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.Moment;
 import dev.lockstep.cli.client.PathArgument;
-import dev.lockstep.cli.client.RewindOrder;
+import dev.lockstep.cli.client.RewindRequest;
 import dev.lockstep.cli.client.VolumeOption;
 import dev.lockstep.cli.text.ExitCode;
 import java.io.Console;
@@ -74,8 +74,8 @@ public final class RewindCommand implements Callable<Integer> {
         return api.run(client -> {
             path = volume.resolve(path, client);
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            RewindOrder order =
-                    new RewindOrder(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
+            RewindRequest order =
+                    new RewindRequest(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
             client.requireKnown(node);
             ApiClient.Answer answer = order.plan();
             Responses.Preview plan = answer.as(Responses.Preview.class);

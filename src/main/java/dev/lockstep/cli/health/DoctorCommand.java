@@ -1,6 +1,6 @@
 package dev.lockstep.cli.health;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -88,7 +88,7 @@ public final class DoctorCommand implements Callable<Integer> {
             for (PlaceOffers.Offer offer : new PlaceOffers(client, cluster).all()) {
                 findings.warning(offer.fact() + ", and not here", "if this server needs it: " + offer.command());
             }
-            ApiClient.Answer trials = client.post("/v1/lines", new Orders.Empty(), LINES_TIMEOUT);
+            ApiClient.Answer trials = client.post("/v1/lines", new RequestBodies.Empty(), LINES_TIMEOUT);
             LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
             for (String problem : ifOffered(client.get("/v1/ignored"), IgnoreCheck.Ruling.class)
                     .problems()) {

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.hooks;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.config.Folders;
@@ -230,7 +230,7 @@ public final class HooksCommand implements Callable<Integer> {
                 .map(runner -> runner.hook().name())
                 .toList();
         try {
-            node.open().post("/v1/hooks", new Orders.HookReport(failing), REPORT_MAX);
+            node.open().post("/v1/hooks", new RequestBodies.HookReport(failing), REPORT_MAX);
         } catch (IOException silent) {
             // Ignored: the next report follows soon.
         }

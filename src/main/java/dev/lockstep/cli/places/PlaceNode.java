@@ -1,6 +1,6 @@
 package dev.lockstep.cli.places;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.PathArgument;
@@ -46,7 +46,7 @@ final class PlaceNode {
 
     /// Returns when the node has compared its folder, and has placed all that it can.
     SyncReport settle() throws IOException {
-        Orders.Sync scan = new Orders.Sync(false, false, true, SYNC_MAX.toMillis());
+        RequestBodies.Sync scan = new RequestBodies.Sync(false, false, true, SYNC_MAX.toMillis());
         return client.post("/v1/sync", scan, SYNC_MAX).as(SyncReport.class);
     }
 
@@ -87,7 +87,7 @@ final class PlaceNode {
     void accept(Places.Mount place) throws IOException, InterruptedException {
         // The node has to find the other disk before it can accept it, which this also waits for.
         requireComplete(place, List.of(place.point()));
-        client.post("/v1/disks/" + PathArgument.encode(name(place)), new Orders.Empty(), SYNC_MAX)
+        client.post("/v1/disks/" + PathArgument.encode(name(place)), new RequestBodies.Empty(), SYNC_MAX)
                 .as(Responses.Done.class);
         long begun = System.nanoTime();
         while (client.status().toPlace() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.server;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.config.FolderSwitch;
@@ -41,7 +41,7 @@ public final class ReloadCommand implements Callable<Integer> {
     }
 
     static Tuning.Reloaded reload(ApiClient client) throws IOException {
-        return client.post("/v1/reload", new Orders.Empty(), TIMEOUT).as(Tuning.Reloaded.class);
+        return client.post("/v1/reload", new RequestBodies.Empty(), TIMEOUT).as(Tuning.Reloaded.class);
     }
 
     private static int tell(Tuning.Reloaded reloaded, String name) {

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.server;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
@@ -53,7 +53,7 @@ public final class RenewKeyCommand implements Callable<Integer> {
     /// @return the id of the new store
     private static String order(ApiClient client) throws IOException {
         try {
-            return client.post("/v1/members/renew", new Orders.Empty(), ORDER_TIMEOUT)
+            return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
                     .as(Responses.Renewal.class)
                     .store();
         } catch (ApiClient.Refused refused) {

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.volumes;
 
-import dev.lockstep.api.Orders;
+import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.VolumeNode;
@@ -60,7 +60,7 @@ record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) 
     public void remove(String member) throws IOException, InterruptedException {
         var _ = connection
                 .open()
-                .post("/v1/members/remove", new Orders.Dismiss(member, false), ORDER_TIMEOUT)
+                .post("/v1/members/remove", new RequestBodies.Dismiss(member, false), ORDER_TIMEOUT)
                 .as(Responses.Done.class);
     }
 

@@ -2,8 +2,8 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.consensus.transport.RaftMembers;
+import dev.lockstep.line.CongestionWindow;
 import dev.lockstep.line.PeerLine;
-import dev.lockstep.line.Window;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -56,8 +56,8 @@ final class OwnProposals {
 
     CompletableFuture<Long> forward(Member leader, Bytes command) {
         ProposalOrder.Numbered proposal = order.number(leader, command);
-        Window window = port.lines().to(leader.node()).proposals();
-        Window.Flight flight = window.begin(command.size());
+        CongestionWindow window = port.lines().to(leader.node()).proposals();
+        CongestionWindow.Flight flight = window.begin(command.size());
         CompletableFuture<Bytes> call = port.carry(leader, PROPOSE, proposal.frame(), SILENCE_MAX);
         long number = numbers.incrementAndGet();
         open.put(number, call);
@@ -93,7 +93,7 @@ final class OwnProposals {
         return bytes == NEAR ? 0 : bytes;
     }
 
-    private int windowBytes(NodeId peer, Function<PeerLine, Window> window) {
+    private int windowBytes(NodeId peer, Function<PeerLine, CongestionWindow> window) {
         PeerLine line = port.lines().to(peer);
         return line.isFar() ? window.apply(line).bytes() : NEAR;
     }

@@ -1,17 +1,17 @@
 package dev.lockstep.consensus.ratis;
 
-import dev.lockstep.line.Window;
+import dev.lockstep.line.CongestionWindow;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// The requests with entries that one follower has not confirmed, as flights of its line's window. Thread-safe.
 final class UnconfirmedEntries {
-    private final Window window;
+    private final CongestionWindow window;
     private final Deque<Sent> requests = new ArrayDeque<>();
 
-    private record Sent(long lastIndex, Window.Flight flight) {}
+    private record Sent(long lastIndex, CongestionWindow.Flight flight) {}
 
-    UnconfirmedEntries(Window window) {
+    UnconfirmedEntries(CongestionWindow window) {
         this.window = window;
     }
 
@@ -23,7 +23,7 @@ final class UnconfirmedEntries {
 
     synchronized void confirmed(long matchIndex) {
         while (!requests.isEmpty() && requests.getFirst().lastIndex() <= matchIndex) {
-            Window.Flight flight = requests.removeFirst().flight();
+            CongestionWindow.Flight flight = requests.removeFirst().flight();
             window.arrived(flight);
             window.end(flight);
         }

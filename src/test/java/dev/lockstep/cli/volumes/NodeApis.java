@@ -5,7 +5,7 @@ import dev.lockstep.cli.client.VolumeNode;
 import dev.lockstep.model.Address;
 import dev.lockstep.volumes.NodeApi;
 
-/// Gives the tests of other rooms the client that the commands for volumes use.
+/// Gives the tests of other packages the client that the commands for volumes use.
 public final class NodeApis {
     private NodeApis() {}
 

@@ -1,0 +1,192 @@
+package dev.lockstep.api;
+
+import dev.lockstep.cluster.Members;
+import dev.lockstep.model.Address;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.node.Node;
+import dev.lockstep.node.OwnerConversion;
+import dev.lockstep.overview.ClusterOverview;
+import dev.lockstep.state.InvalidConfiguration;
+import dev.lockstep.verify.Barrier;
+import dev.lockstep.verify.DeepState;
+import dev.lockstep.verify.GatherReport;
+import dev.lockstep.verify.SyncReport;
+import dev.lockstep.verify.VerifyReport;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Answers requests for actions of the node: barrier, verification, deletions, members.
+final class AdminResources {
+    private static final Address MEMBER = new Address("10.0.0.1", 8001);
+    private static final Pattern HOOK = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final int HOOKS_MAX = 100;
+    private static final Duration SCAN_MAX = Duration.ofSeconds(5);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+
+    private final Node node;
+    private final ClusterOverview overview;
+
+    AdminResources(Node node, ClusterOverview overview) {
+        this.node = node;
+        this.overview = overview;
+    }
+
+    void sync(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Sync order = call.body(RequestBodies.Sync.class);
+        Barrier.Reach reach =
+                order.all() ? Barrier.Reach.ALL : order.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
+        SyncReport report = node.checks().barrier().sync(reach, order.scan(), call.timeout());
+        call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    void gather(ApiCall call) throws IOException, InterruptedException {
+        boolean isScan = call.body(RequestBodies.Gather.class).scan();
+        GatherReport report = node.checks().barrier().gathering().gather(call.path(), isScan, call.timeout());
+        call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    void verify(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Verify order = call.body(RequestBodies.Verify.class);
+        VerifyReport report = order.deep()
+                ? node.checks().folders().verifyDeep(!order.isContinued(), call.timeout())
+                : node.checks().folders().verify(call.timeout());
+        boolean isRunning = report.deep().stream().anyMatch(DeepState::running);
+        call.json(isRunning ? HttpServletResponse.SC_ACCEPTED : HttpServletResponse.SC_OK, report);
+    }
+
+    void forget(ApiCall call) throws IOException, InterruptedException {
+        call.order(() -> Optional.of(node.requests().forgetter().forget(call.path(), call.timeout())
+                + " entries are not replicated any more; the files stay"));
+    }
+
+    void acceptDisk(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.acceptDisk(call.path()));
+    }
+
+    /// The halt ends with the next scan. The answer waits for that, unless the folder is very large.
+    void restoreMissing(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> {
+            node.restoreMissing();
+            long begun = System.nanoTime();
+            while (node.status().missing() > 0 && System.nanoTime() - begun < SCAN_MAX.toNanos()) {
+                Thread.sleep(ASK_AGAIN);
+            }
+        });
+    }
+
+    void resumeDeletions(ApiCall call) throws IOException, InterruptedException {
+        call.perform(node::resumeDeletions);
+    }
+
+    void hooks(ApiCall call) throws IOException {
+        List<String> names = call.body(RequestBodies.HookReport.class).failing();
+        if (names.size() > HOOKS_MAX || !names.stream().allMatch(HOOK.asMatchPredicate())) {
+            throw new IllegalArgumentException("failing is a list of names of hooks");
+        }
+        overview.hooksFail(names);
+        call.json(Map.of());
+    }
+
+    void owners(ApiCall call) throws IOException {
+        call.json(new Responses.OwnerKind(node.requests().owners().isByNumber() ? "numbers" : "names"));
+    }
+
+    void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
+        call.report(() -> {
+            // Asks the members for their builds: one may have been upgraded a moment ago.
+            var _ = overview.viewWithoutReasons();
+            boolean isNew = node.requests().owners().agree();
+            if (!call.body(RequestBodies.UseNumbers.class).convert()) {
+                return new Responses.NumbersUsed(true, isNew, null, null);
+            }
+            OwnerConversion.Counts counts = node.requests().conversion().run();
+            return new Responses.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
+        });
+    }
+
+    void reload(ApiCall call) throws IOException {
+        try {
+            call.json(node.config().tuning().reload());
+        } catch (InvalidConfiguration mistake) {
+            call.error(
+                    HttpServletResponse.SC_UNPROCESSABLE_CONTENT,
+                    mistake.getMessage() + "; all settings stay as they were");
+        }
+    }
+
+    // --- members ---
+
+    void renewKey(ApiCall call) throws IOException, InterruptedException {
+        boolean hasSecret = node.config().secret().isPresent();
+        call.report(() -> new Responses.Renewal(node.members()
+                .renewal()
+                .order(hasSecret, node.checks().holders())
+                .value()));
+    }
+
+    void invite(ApiCall call) throws IOException, InterruptedException {
+        call.order(() -> Optional.of(node.members().invite()));
+    }
+
+    void remove(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Dismiss order = call.body(RequestBodies.Dismiss.class);
+        call.report(() -> {
+            NodeId leaving = member(order.node());
+            if (node.members().wasRemoved(leaving)) {
+                return new Responses.Done(true, false, null, null, List.of());
+            }
+            List<String> losses =
+                    node.members().remove(leaving, order.force(), node.checks().holders());
+            return new Responses.Done(true, true, null, null, losses);
+        });
+    }
+
+    void replace(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Dismiss order = call.body(RequestBodies.Dismiss.class);
+        call.report(() -> {
+            Members.Replaced replaced = node.members()
+                    .replace(member(order.node()), order.force(), node.checks().holders());
+            return new Responses.Done(
+                    true,
+                    null,
+                    replaced.advice().orElse(null),
+                    replaced.command().orElse(null),
+                    replaced.losses());
+        });
+    }
+
+    void address(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Readdress order = call.body(RequestBodies.Readdress.class);
+        call.perform(() -> node.members()
+                .moved(member(order.node()), Address.typed(ApiCall.required("address", order.address()), MEMBER)));
+    }
+
+    void transferLeadership(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(RequestBodies.Lead.class).node()), false));
+    }
+
+    void pinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(RequestBodies.Lead.class).node()), true));
+    }
+
+    void unpinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines().survey().unpinLeader());
+    }
+
+    void tryLines(ApiCall call) throws IOException, InterruptedException {
+        call.json(new Responses.Trials(node.lines().survey().tryLines()));
+    }
+
+    private static NodeId member(String name) {
+        return NodeId.typed(ApiCall.required("node", name));
+    }
+}

@@ -1,0 +1,161 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.model.Problem;
+import dev.lockstep.model.RelativePath;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/// Failed steps, each with the time of its next attempt: after a growing delay, or as soon as the cause is gone.
+/// A step is identified by its entry or inode. Owned by the control loop.
+final class StepRetries {
+    private static final long FIRST_NANOS = 2_000_000;
+    private static final int DOUBLINGS_MAX = 10;
+    /// Many causes end sooner by themselves: a program closes the file that it has saved.
+    private static final long REFUSED_AFTER_NANOS = 500_000_000;
+
+    /// @param problem for people, if they can solve it
+    private record Attempt(int count, long dueNanos, Optional<Problem> problem) {}
+
+    private final Map<Object, Attempt> failed = new HashMap<>();
+    /// The time of the first problem of each step. Newer revisions of the entry do not change it.
+    private final Map<Object, Long> explainedNanos = new HashMap<>();
+    /// Since when the content of a step could not be fetched.
+    private final Map<Object, Long> unfetchedNanos = new HashMap<>();
+    /// In this pass; and in this one or the last.
+    private final Set<Object> held = new HashSet<>();
+
+    private final Set<Object> wereHeld = new HashSet<>();
+    private final LongSupplier clock;
+    private long passNanos;
+    private long untilNanos;
+
+    StepRetries(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /// Starts a pass, which may try every step that is due now.
+    void beginPass() {
+        passNanos = clock.getAsLong();
+        untilNanos = passNanos;
+    }
+
+    /// The rest of the pass may also try steps that have become due since its start.
+    void continuePass() {
+        untilNanos = clock.getAsLong();
+    }
+
+    boolean mayTry(Object subject) {
+        Attempt attempt = failed.get(subject);
+        return attempt == null || attempt.dueNanos() - untilNanos <= 0;
+    }
+
+    void failed(Object subject) {
+        Attempt before = failed.get(subject);
+        int count = before == null ? 0 : Math.min(before.count() + 1, DOUBLINGS_MAX);
+        Optional<Problem> known = before == null ? Optional.empty() : before.problem();
+        failed.put(subject, new Attempt(count, clock.getAsLong() + (FIRST_NANOS << count), known));
+    }
+
+    void explain(Object subject, RelativePath path, String reason) {
+        explainedNanos.putIfAbsent(subject, clock.getAsLong());
+        Optional<Problem> problem = Optional.of(new Problem(path, reason));
+        failed.computeIfPresent(subject, (_, attempt) -> new Attempt(attempt.count(), attempt.dueNanos(), problem));
+    }
+
+    boolean isExplained(Object subject, String reason) {
+        Attempt attempt = failed.get(subject);
+        return attempt != null
+                && attempt.problem().filter(one -> one.reason().equals(reason)).isPresent();
+    }
+
+    /// The problem of a step that nobody needs to wait for: it has failed for a while, and may fail for ever.
+    Optional<Problem> refusal(Object subject) {
+        Long sinceNanos = explainedNanos.get(subject);
+        Attempt attempt = failed.get(subject);
+        return sinceNanos == null || attempt == null || clock.getAsLong() - sinceNanos < REFUSED_AFTER_NANOS
+                ? Optional.empty()
+                : attempt.problem();
+    }
+
+    boolean isExplained(Object subject) {
+        return explainedNanos.containsKey(subject);
+    }
+
+    void notFetched(Object subject) {
+        unfetchedNanos.putIfAbsent(subject, clock.getAsLong());
+    }
+
+    /// Whether the step may fail for ever, so that later files do not wait for it.
+    boolean isHopeless(Object subject) {
+        Long sinceNanos = unfetchedNanos.get(subject);
+        return isExplained(subject)
+                || (sinceNanos != null && clock.getAsLong() - sinceNanos >= Predecessors.MARK_NANOS_MAX);
+    }
+
+    boolean isAnyExplained() {
+        return !explainedNanos.isEmpty();
+    }
+
+    List<Problem> problems(int limit) {
+        return failed.values().stream()
+                .flatMap(attempt -> attempt.problem().stream())
+                .sorted(Comparator.comparing(Problem::path))
+                .limit(limit)
+                .toList();
+    }
+
+    /// Forgets the steps that were due but not tried: they are not planned any more.
+    void dropUntried() {
+        wereHeld.retainAll(held);
+        held.clear();
+        failed.values().removeIf(attempt -> attempt.dueNanos() - passNanos <= 0);
+        explainedNanos.keySet().retainAll(failed.keySet());
+        unfetchedNanos.keySet().retainAll(failed.keySet());
+    }
+
+    /// The step waits for another one. It is not forgotten in this pass, and asks for no plan.
+    void hold(Object subject) {
+        held.add(subject);
+        wereHeld.add(subject);
+        if (mayTry(subject)) {
+            failed.remove(subject);
+        }
+    }
+
+    boolean isWaiting(Object subject) {
+        return failed.containsKey(subject) || wereHeld.contains(subject);
+    }
+
+    void retryNow(Object subject) {
+        failed.computeIfPresent(
+                subject, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
+    }
+
+    /// The next attempt is made at once, because the step may be another one now.
+    void renew(Object subject) {
+        failed.remove(subject);
+    }
+
+    void forget(Object subject) {
+        wereHeld.remove(subject);
+        failed.remove(subject);
+        explainedNanos.remove(subject);
+        unfetchedNanos.remove(subject);
+    }
+
+    /// Nanoseconds until the next attempt, [Long#MAX_VALUE] if there is none.
+    long restNanos() {
+        long nowNanos = clock.getAsLong();
+        long rest = Long.MAX_VALUE;
+        for (Attempt attempt : failed.values()) {
+            rest = Math.min(rest, Math.max(0, attempt.dueNanos() - nowNanos));
+        }
+        return rest;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.lockstep.retention;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The worth of old contents to users. It depends only on the records of the catalog, so nodes that cannot keep
+/// everything keep the same versions.
+///
+/// The last version before a file was deleted or changed is worth most. Next are the first version of each file,
+/// and versions that were current at a round time: midnight is worth more than a full hour. The older the
+/// version, the rounder the time must be, so a file that changes constantly keeps fewer of its older versions.
+/// Unfinished versions are worth least, unless the file has no others.
+final class RetentionRank {
+    /// For a content without a record: users cannot request it any more.
+    static final long NONE = 0;
+
+    private static final long UNFINISHED = NONE + 1;
+    private static final int LAST_VERSION = 2 * Long.SIZE;
+    private static final int TIME_BITS = 48;
+
+    private RetentionRank() {}
+
+    /// @param nowMillis since 1970
+    /// @return a higher value for a content that is to be kept longer
+    static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
+        Map<Digest, Long> worth = new HashMap<>();
+        contents.forEach(content -> worth.put(content, NONE));
+        view.forEachHistory(lines -> {
+            int last = last(view, lines);
+            Entry live = view.entry(lines.getLast().entry());
+            if (last >= 0
+                    && live != null
+                    && live.content() instanceof Content.File file
+                    && state(lines.get(last)) instanceof Content.File before
+                    && before.sizeBytes() < file.sizeBytes()) {
+                // The copy of a growing file holds its earlier versions, too.
+                worth.computeIfPresent(
+                        file.digest(), (_, known) -> Math.max(known, of(lines.get(last), false, true, nowMillis)));
+            }
+            boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
+            long before = NONE;
+            for (int i = 0; i < lines.size(); i++) {
+                HistoryRecord line = lines.get(i);
+                long own = isAnyWhole && line.isUnfinished()
+                        ? UNFINISHED
+                        : of(line, i == 0 && last > 0, i == last, nowMillis);
+                // The shorter versions of a grown file are removed with the longest one.
+                before = isGrown(line) ? Math.max(before, own) : own;
+                Digest content = content(line);
+                if (content != null && worth.containsKey(content)) {
+                    worth.merge(content, before, Math::max);
+                }
+            }
+        });
+        return worth;
+    }
+
+    /// The index of the last version that differs from the file's current one, and is whole if any is.
+    ///
+    /// @return -1 for a loser, or if a file that was deleted later at the same path has the last version
+    private static int last(Catalog.View view, List<HistoryRecord> lines) {
+        HistoryRecord end = lines.getLast();
+        if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {
+            return -1;
+        }
+        Entry live = view.entry(end.entry());
+        boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
+        int last = lines.size() - 1;
+        while (last >= 0
+                && (lines.get(last).state().isEmpty()
+                        || (isAnyWhole && lines.get(last).isUnfinished())
+                        || (live != null && live.content().equals(state(lines.get(last)))))) {
+            last--;
+        }
+        return last;
+    }
+
+    private static boolean isWhole(HistoryRecord line) {
+        return line.state().isPresent() && !line.isUnfinished();
+    }
+
+    private static boolean isGrown(HistoryRecord line) {
+        return line.state().flatMap(state -> state.provenance().grownSince()).isPresent();
+    }
+
+    private static @Nullable Content state(HistoryRecord line) {
+        return line.state().map(HistoryRecord.State::content).orElse(null);
+    }
+
+    private static @Nullable Digest content(HistoryRecord line) {
+        return state(line) instanceof Content.File file ? file.digest() : null;
+    }
+
+    private static long of(HistoryRecord line, boolean isFirst, boolean isLast, long nowMillis) {
+        long untilMillis = line.superseded().orElseThrow().clockMillis();
+        long sinceMillis = isFirst ? 0 : line.by().clockMillis();
+        int roundness = bits(sinceMillis ^ untilMillis);
+        int age = bits(Math.max(0, nowMillis - untilMillis));
+        int rank = Long.SIZE + roundness - age + (isLast ? LAST_VERSION : 0);
+        return ((long) rank << TIME_BITS) + Math.clamp(untilMillis, 0, (1L << TIME_BITS) - 1);
+    }
+
+    private static int bits(long number) {
+        return Long.SIZE - Long.numberOfLeadingZeros(number);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.lockstep.retention;
+
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.LackOfRoom;
+import dev.lockstep.content.Room;
+import dev.lockstep.model.Digest;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The contents on a witness: small ones from the log, and large ones that a server could not take. Each is removed
+/// once all servers have it. One thread runs the rounds.
+public final class WitnessStore implements Room.Maker {
+    /// Stay free for the log and small contents, so that a full witness still votes.
+    private static final long SPARE_BYTES = 128L << 20;
+    /// Longer than a server takes to make a placed content durable.
+    public static final Duration ROUND = Duration.ofSeconds(15);
+    /// After an hour in which the servers lacked nothing, a content that they do not have is one that they have pruned,
+    /// or that was never proposed.
+    static final int ROUNDS_MAX = 240;
+    private static final int CONTENTS_MAX = 50_000;
+    private static final Logger log = LoggerFactory.getLogger(WitnessStore.class);
+
+    private final ContentStore store;
+    private final Servers servers;
+    private Set<Digest> everywhere = Set.of();
+    private Map<Digest, Integer> rounds = Map.of();
+
+    /// Asks the members that have the folder.
+    public interface Servers {
+        /// @return those of the contents that each server has now
+        Set<Digest> everywhere(List<Digest> contents) throws IOException;
+
+        /// Whether each has placed every commit that this node knows.
+        boolean lackNothing() throws InterruptedException;
+
+        boolean areAnswering() throws InterruptedException;
+    }
+
+    public WitnessStore(ContentStore store, Servers servers) {
+        this.store = store;
+        this.servers = servers;
+    }
+
+    /// Removes the contents that the servers have. Must be called every [#ROUND]; a failure is logged.
+    public void tryRound() throws InterruptedException {
+        try {
+            round();
+        } catch (IOException failed) {
+            log.atWarn().addKeyValue("cause", failed.toString()).log("contents that the servers have were not removed");
+        }
+    }
+
+    void round() throws IOException, InterruptedException {
+        List<Digest> kept = servers.areAnswering() ? store.files().some(CONTENTS_MAX) : List.of();
+        Set<Digest> now = servers.everywhere(kept);
+        int step = !kept.isEmpty() && servers.lackNothing() ? 1 : 0;
+        Map<Digest, Integer> next = new HashMap<>();
+        for (Digest content : kept) {
+            int count = rounds.getOrDefault(content, 0) + step;
+            if (count > ROUNDS_MAX || (now.contains(content) && everywhere.contains(content))) {
+                store.dropStaged(content);
+                store.old().remove(content);
+            } else {
+                next.put(content, count);
+            }
+        }
+        everywhere = now;
+        rounds = next;
+        // A transfer that broke off is not continued here: the other server takes the content now.
+        if (step > 0) {
+            store.partialDownloads().dropOld(_ -> ChronoUnit.FOREVER.getDuration());
+        }
+    }
+
+    /// Every content here may be the only copy besides that of one server.
+    @Override
+    public boolean make(long bytes) {
+        return false;
+    }
+
+    @Override
+    public void admit(long bytes) throws IOException {
+        long lackingBytes = bytes + SPARE_BYTES - store.room().bytes();
+        if (lackingBytes > 0) {
+            throw LackOfRoom.forBytes(lackingBytes);
+        }
+    }
+}
