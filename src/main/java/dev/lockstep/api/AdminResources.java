@@ -40,27 +40,27 @@ final class AdminResources {
         RequestBodies.Sync order = call.body(RequestBodies.Sync.class);
         Barrier.Reach reach =
                 order.all() ? Barrier.Reach.ALL : order.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
-        SyncReport report = node.checks().barrier().sync(reach, order.scan(), call.timeout());
+        SyncReport report = node.verification().barrier().sync(reach, order.scan(), call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
     void gather(ApiCall call) throws IOException, InterruptedException {
         boolean isScan = call.body(RequestBodies.Gather.class).scan();
-        GatherReport report = node.checks().barrier().gathering().gather(call.path(), isScan, call.timeout());
+        GatherReport report = node.verification().barrier().gathering().gather(call.path(), isScan, call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
     void verify(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.Verify order = call.body(RequestBodies.Verify.class);
         VerifyReport report = order.deep()
-                ? node.checks().folders().verifyDeep(!order.isContinued(), call.timeout())
-                : node.checks().folders().verify(call.timeout());
+                ? node.verification().folders().verifyDeep(!order.isContinued(), call.timeout())
+                : node.verification().folders().verify(call.timeout());
         boolean isRunning = report.deep().stream().anyMatch(DeepState::running);
         call.json(isRunning ? HttpServletResponse.SC_ACCEPTED : HttpServletResponse.SC_OK, report);
     }
 
     void forget(ApiCall call) throws IOException, InterruptedException {
-        call.order(() -> Optional.of(node.requests().forgetter().forget(call.path(), call.timeout())
+        call.order(() -> Optional.of(node.editing().forgetter().forget(call.path(), call.timeout())
                 + " entries are not replicated any more; the files stay"));
     }
 
@@ -93,18 +93,18 @@ final class AdminResources {
     }
 
     void owners(ApiCall call) throws IOException {
-        call.json(new Responses.OwnerKind(node.requests().owners().isByNumber() ? "numbers" : "names"));
+        call.json(new Responses.OwnerKind(node.editing().owners().isByNumber() ? "numbers" : "names"));
     }
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
         call.report(() -> {
             // Asks the members for their builds: one may have been upgraded a moment ago.
             var _ = overview.viewWithoutReasons();
-            boolean isNew = node.requests().owners().agree();
+            boolean isNew = node.editing().owners().agree();
             if (!call.body(RequestBodies.UseNumbers.class).convert()) {
                 return new Responses.NumbersUsed(true, isNew, null, null);
             }
-            OwnerConversion.Counts counts = node.requests().conversion().run();
+            OwnerConversion.Counts counts = node.editing().conversion().run();
             return new Responses.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
         });
     }
@@ -123,10 +123,8 @@ final class AdminResources {
 
     void renewKey(ApiCall call) throws IOException, InterruptedException {
         boolean hasSecret = node.config().secret().isPresent();
-        call.report(() -> new Responses.Renewal(node.members()
-                .renewal()
-                .order(hasSecret, node.checks().holders())
-                .value()));
+        call.report(() -> new Responses.Renewal(
+                node.members().renewal().order(hasSecret, node.holders()).value()));
     }
 
     void invite(ApiCall call) throws IOException, InterruptedException {
@@ -140,8 +138,7 @@ final class AdminResources {
             if (node.members().wasRemoved(leaving)) {
                 return new Responses.Done(true, false, null, null, List.of());
             }
-            List<String> losses =
-                    node.members().remove(leaving, order.force(), node.checks().holders());
+            List<String> losses = node.members().remove(leaving, order.force(), node.holders());
             return new Responses.Done(true, true, null, null, losses);
         });
     }
@@ -149,8 +146,7 @@ final class AdminResources {
     void replace(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.Dismiss order = call.body(RequestBodies.Dismiss.class);
         call.report(() -> {
-            Members.Replaced replaced = node.members()
-                    .replace(member(order.node()), order.force(), node.checks().holders());
+            Members.Replaced replaced = node.members().replace(member(order.node()), order.force(), node.holders());
             return new Responses.Done(
                     true,
                     null,

@@ -41,7 +41,7 @@ final class ChangeResources {
 
     ChangeResources(Node node) {
         this.node = node;
-        this.changes = node.requests().changes();
+        this.changes = node.queries().changes();
     }
 
     // --- changes ---

@@ -72,7 +72,7 @@ final class Clearance {
                 return refusal;
             }
             // A directory that is being placed is the node's own for a moment.
-            var _ = node.checks()
+            var _ = node.verification()
                     .barrier()
                     .awaitPlaceable(node.read(Catalog.View::appliedIndex), Set.of(), PLACING_MAX);
         }

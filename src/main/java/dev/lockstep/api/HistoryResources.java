@@ -26,9 +26,9 @@ final class HistoryResources {
     private final Changes changes;
 
     HistoryResources(Node node) {
-        this.history = node.requests().history();
-        this.archives = node.requests().archives();
-        this.changes = node.requests().changes();
+        this.history = node.queries().history();
+        this.archives = node.queries().archives();
+        this.changes = node.queries().changes();
     }
 
     private static boolean isLocal(ApiCall call) {

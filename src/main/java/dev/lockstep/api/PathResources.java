@@ -26,7 +26,7 @@ final class PathResources {
     }
 
     private PathEdits edits(ApiCall call) {
-        return node.requests().edits().by(call.person().name()).paths();
+        return node.editing().edits().by(call.person().name()).paths();
     }
 
     void copy(ApiCall call) throws IOException, InterruptedException {
@@ -62,7 +62,7 @@ final class PathResources {
         String given = call.request().getParameter("until");
         long until = given == null
                 ? node.read(Catalog.View::appliedIndex)
-                : MomentParameter.logIndex(node.requests().changes(), "until", given)
+                : MomentParameter.logIndex(node.queries().changes(), "until", given)
                         .orElse(0);
         Optional<WriteResult> result =
                 edits(call).deleteDirectory(directory, ETags.condition(call.request()), until, DELETES_FOR);

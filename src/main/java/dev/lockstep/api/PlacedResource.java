@@ -42,10 +42,10 @@ final class PlacedResource {
         }
         long deadline = System.nanoTime()
                 + TimeUnit.SECONDS.toNanos(call.number("wait", 0, 0, ChangeResources.WAIT_SECONDS_MAX));
-        Optional<String> missing = node.requests().progress().await(index, left(deadline))
+        Optional<String> missing = node.queries().progress().await(index, left(deadline))
                 ? missing(call, index, paths.isEmpty() ? List.of(RelativePath.ROOT) : paths, deadline)
                 : Optional.of(node.id() + " has the log up to "
-                        + node.requests().changes().known().last() + " of " + index);
+                        + node.queries().changes().known().last() + " of " + index);
         if (missing.isEmpty()) {
             call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
         } else {
@@ -62,7 +62,7 @@ final class PlacedResource {
         Set<EntryId> files = node.read(view -> filesAt(view, paths));
         boolean isStrict = call.isSet("strict");
         while (true) {
-            PlacedResult placement = node.checks().barrier().awaitPlaceable(index, files, left(deadline));
+            PlacedResult placement = node.verification().barrier().awaitPlaceable(index, files, left(deadline));
             Optional<String> refusal = placement.unplaced().stream()
                     .filter(one -> !files.isEmpty() || (isStrict && (placement.isCut() || concerns(one, paths))))
                     .findFirst()

@@ -2,7 +2,7 @@ package dev.lockstep.api;
 
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.node.Requests;
+import dev.lockstep.node.Node;
 import dev.lockstep.overview.ClusterOverview;
 import dev.lockstep.overview.ClusterView;
 import dev.lockstep.query.Changes;
@@ -32,9 +32,9 @@ final class RewindResources {
     private final Changes changes;
     private final ClusterOverview overview;
 
-    RewindResources(Requests requests, ClusterOverview overview) {
-        this.rewinder = requests.rewinder();
-        this.changes = requests.changes();
+    RewindResources(Node node, ClusterOverview overview) {
+        this.rewinder = node.editing().rewinder();
+        this.changes = node.queries().changes();
         this.overview = overview;
     }
 

@@ -68,7 +68,7 @@ final class Routes {
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
 
     Routes(Node node, ClusterOverview overview, EventStream events, FolderPage own, FolderBoard board) {
-        files(new HistoryResources(node), new WriteResources(node.requests()), new PathResources(node));
+        files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
         changes(node, overview);
         state(new StateResources(node, overview, events, board));
         orders(
@@ -96,7 +96,7 @@ final class Routes {
 
     private void changes(Node node, ClusterOverview overview) {
         ChangeResources changes = new ChangeResources(node);
-        JournalResources journal = new JournalResources(node.requests().changes());
+        JournalResources journal = new JournalResources(node.queries().changes());
         SearchResources search = new SearchResources(node);
         add("GET", "/v1/changes/", READ, NOTHING, asOnDisk(Wish.LIST, CHANGES), changes::changes);
         add("GET", "/v1/entries/", READ, NOTHING, asOnDisk(Wish.LIST, ENTRY), changes::entries);
@@ -105,7 +105,7 @@ final class Routes {
         add("GET", "/v1/timeline/", READ, NOTHING, REFUSED, journal::timeline);
         add("GET", "/v1/search", READ, NOTHING, asOnDisk(Wish.LIST, FOUND), search::search);
         add("GET", "/v1/deleted/", READ, NOTHING, asOnDisk(Wish.LIST, DELETIONS), search::deleted);
-        add("POST", "/v1/rewind/", WRITE, WRITER, REFUSED, new RewindResources(node.requests(), overview)::rewind);
+        add("POST", "/v1/rewind/", WRITE, WRITER, REFUSED, new RewindResources(node, overview)::rewind);
     }
 
     private void state(StateResources state) {

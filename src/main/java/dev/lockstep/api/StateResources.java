@@ -143,11 +143,11 @@ final class StateResources {
     }
 
     void tree(ApiCall call) throws IOException, InterruptedException {
-        call.json(node.checks().folders().here());
+        call.json(node.verification().folders().here());
     }
 
     void trace(ApiCall call) throws IOException, InterruptedException {
-        call.json(new Responses.Stages(node.checks().trace().of(call.path())));
+        call.json(new Responses.Stages(node.verification().trace().of(call.path())));
     }
 
     void ignored(ApiCall call) throws IOException {

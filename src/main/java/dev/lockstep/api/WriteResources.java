@@ -8,7 +8,7 @@ import dev.lockstep.edit.Uploads;
 import dev.lockstep.edit.WriteResult;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
-import dev.lockstep.node.Requests;
+import dev.lockstep.node.Editing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,9 +32,9 @@ final class WriteResources {
     private final Edits edits;
     private final Uploads uploads;
 
-    WriteResources(Requests requests) {
-        this.edits = requests.edits();
-        this.uploads = requests.uploads();
+    WriteResources(Editing editing) {
+        this.edits = editing.edits();
+        this.uploads = editing.uploads();
     }
 
     private Edits edits(ApiCall call) {

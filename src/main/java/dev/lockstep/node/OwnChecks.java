@@ -3,18 +3,16 @@ package dev.lockstep.node;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OldContent;
 import dev.lockstep.folder.FileHandle;
-import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Periodic;
 import dev.lockstep.replica.FolderReplica;
+import dev.lockstep.replica.FolderStores;
 import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.state.CheckedFile;
 import dev.lockstep.state.DamagedFile;
 import dev.lockstep.state.DurableFiles;
-import dev.lockstep.state.RunningTime;
 import dev.lockstep.verify.FolderAudit;
 import dev.lockstep.verify.OldContentCheck;
 import dev.lockstep.verify.ReadThrottle;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +45,7 @@ final class OwnChecks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OwnChecks.class);
 
     private final Path state;
-    private final DurableFiles files;
+    private final DurableFiles files = new DurableFiles();
     private final FolderReplica replica;
     private final FolderAudit audit;
     private final Scrub scrub;
@@ -58,37 +55,22 @@ final class OwnChecks implements AutoCloseable {
     private boolean wasBusy;
     private long askedNanos = System.nanoTime() - ASK_EVERY_NANOS;
 
-    /// @param every time from one reading of all contents to the next; zero for no checks
     /// @param isReceiving whether large contents are on their way to this node
-    OwnChecks(
-            Supplier<Duration> every,
-            Path state,
-            DurableFiles files,
-            RunningTime runningTime,
-            FolderIndex index,
-            FolderRoot folder,
-            ContentStore contents,
-            FolderReplica replica,
-            FolderAudit audit,
-            BooleanSupplier isReceiving) {
-        this.state = state;
-        this.files = files;
+    OwnChecks(ThisRun run, FolderStores stores, FolderReplica replica, FolderAudit audit, BooleanSupplier isReceiving) {
+        this.state = run.config().state();
         this.replica = replica;
         this.audit = audit;
         ReadThrottle pace = new ReadThrottle(System::nanoTime, this::rest);
-        this.scrub = new Scrub(index, folder, replica.repairs()::replaceDamaged, pace);
+        this.scrub = new Scrub(stores.index(), stores.root(), replica.repairs()::replaceDamaged, pace);
         this.check = new SelfCheck(
-                every,
+                () -> run.config().tuned().checkEvery(),
                 saved(),
-                new SelfCheck.Parts(
+                new SelfCheck.Reading(scrub, new Old(stores.contents()), pace, this::rest),
+                new SelfCheck.Host(
                         this::differences,
-                        scrub,
-                        new Old(contents),
-                        pace,
-                        this::rest,
                         replica.repairs()::compareAgain,
                         () -> isReceiving.getAsBoolean() || isBusy(),
-                        runningTime::total,
+                        run.runningTime()::total,
                         InstantSource.system(),
                         this::save));
     }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 ///
 /// @param root the state directory or the folder
 record StagingDirectory(FolderRoot root, RelativePath directory) {
-    /// Chooses the place. A place that is in use stays the same, unless no file can be renamed from there: then its
+    /// Chooses the directory. One that is in use stays the same, unless no file can be renamed from there: then its
     /// files can be moved by [#takeFrom].
     ///
     /// @throws StartRefused if the files have to be moved from another disk, which may take long

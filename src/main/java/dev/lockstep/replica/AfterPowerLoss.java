@@ -70,15 +70,15 @@ final class AfterPowerLoss {
     private boolean isReading;
     private @Nullable Map<Long, HistoryRecord> recent;
 
-    AfterPowerLoss(PowerLoss loss, FolderReplica.Parts parts, Observation observation, Locations locations) {
+    AfterPowerLoss(PowerLoss loss, SharedState shared) {
         this.loss = loss;
-        this.catalog = parts.catalog();
-        this.index = parts.index();
-        this.observation = observation;
-        this.folder = parts.root();
-        this.locations = locations;
-        this.contents = parts.contents();
-        this.peers = parts.peers();
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.folder = shared.stores().root();
+        this.locations = shared.locations();
+        this.contents = shared.stores().contents();
+        this.peers = shared.cluster().peers();
         this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 

@@ -75,14 +75,14 @@ final class LocalChangePolicy implements TurnTaker {
 
     private record Failed(long retryAtNanos, Runnable withdraw) {}
 
-    LocalChangePolicy(FolderReplica.Parts parts, Locations locations, Background background) {
-        this.catalog = parts.catalog();
-        this.index = parts.index();
-        this.locations = locations;
-        this.undone = parts.undone();
-        this.lost = parts.contents().lost();
+    LocalChangePolicy(SharedState shared, Background background, LongSupplier clock) {
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.locations = shared.locations();
+        this.undone = shared.stores().undone();
+        this.lost = shared.stores().contents().lost();
         this.background = background;
-        this.clock = parts.clock();
+        this.clock = clock;
     }
 
     /// Any thread.

@@ -42,11 +42,11 @@ final class PlacingOrder {
     private record Late(
             Entry entry, Optional<NodeId> node, RelativePath directory, long sinceNanos, Predecessors.Wait reason) {}
 
-    PlacingOrder(Backlog backlog, Locations locations, FolderReplica.Parts parts) {
-        this.backlog = backlog;
-        this.locations = locations;
-        this.clock = parts.clock();
-        this.longFiles = new LongFiles<>(parts.peers()::fetchingSpeed);
+    PlacingOrder(SharedState shared, LongSupplier clock) {
+        this.backlog = shared.backlog();
+        this.locations = shared.locations();
+        this.clock = clock;
+        this.longFiles = new LongFiles<>(shared.cluster().peers()::fetchingSpeed);
     }
 
     /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no file waits for another one.

@@ -24,20 +24,13 @@ public final class Repairs {
     private final Rescans rescans;
     private final Executor loop;
 
-    Repairs(
-            FolderReplica.Parts parts,
-            Observation observation,
-            Scans scans,
-            DeletionGuard guard,
-            Backlog backlog,
-            Rescans rescans,
-            Executor loop) {
-        this.index = parts.index();
-        this.disks = parts.root().disks();
-        this.observation = observation;
-        this.scans = scans;
-        this.guard = guard;
-        this.backlog = backlog;
+    Repairs(SharedState shared, Rescans rescans, Executor loop) {
+        this.index = shared.stores().index();
+        this.disks = shared.stores().root().disks();
+        this.observation = shared.observation();
+        this.scans = shared.scans();
+        this.guard = shared.disk().guard();
+        this.backlog = shared.backlog();
         this.rescans = rescans;
         this.loop = loop;
     }

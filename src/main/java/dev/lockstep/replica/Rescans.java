@@ -33,24 +33,14 @@ final class Rescans implements TurnTaker {
     private boolean isFirstDone;
     private boolean wasHalted;
 
-    Rescans(
-            Catalog catalog,
-            FolderIndex index,
-            Observation observation,
-            Scans scans,
-            DeletionGuard guard,
-            Owners owners,
-            Backlog backlog,
-            Recovery recovery,
-            Background background,
-            Duration every) {
-        this.catalog = catalog;
-        this.index = index;
-        this.observation = observation;
-        this.scans = scans;
-        this.guard = guard;
-        this.owners = owners;
-        this.backlog = backlog;
+    Rescans(SharedState shared, Recovery recovery, Background background, Duration every) {
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.scans = shared.scans();
+        this.guard = shared.disk().guard();
+        this.owners = shared.disk().owners();
+        this.backlog = shared.backlog();
         this.recovery = recovery;
         this.background = background;
         this.everyNanos = every.toNanos();

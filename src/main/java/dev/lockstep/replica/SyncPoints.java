@@ -64,18 +64,15 @@ final class SyncPoints implements TurnTaker {
             long logIndex, long writes, Map<Digest, Bytes> toStage, Map<Digest, Bytes> others, Set<Digest> released) {}
 
     SyncPoints(
-            FolderRoot folder,
-            Durability durability,
-            FolderIndex index,
-            ContentStore contents,
+            FolderStores stores,
             Backlog backlog,
             BooleanSupplier isRecovered,
             Background background,
             LongSupplier clock) {
-        this.folder = folder;
-        this.durability = durability;
-        this.index = index;
-        this.contents = contents;
+        this.folder = stores.root();
+        this.durability = stores.durability();
+        this.index = stores.index();
+        this.contents = stores.contents();
         this.inline = contents.inline();
         this.clock = clock;
         this.backlog = backlog;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,8 @@ final class UndoneLines implements TurnTaker {
     private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
     private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
 
-    private final FolderReplica.Parts parts;
+    private final SharedState shared;
+    private final LongSupplier clock;
     private final UnsentLines unsent;
     private final OpenProposals proposals;
     private final Background background;
@@ -44,12 +46,13 @@ final class UndoneLines implements TurnTaker {
     /// @param changes those of the batch that the catalog lacks
     private record Loaded(UnsentLines.Batch batch, List<Change.Undone> changes) {}
 
-    UndoneLines(FolderReplica.Parts parts, OpenProposals proposals, Background background) {
-        this.parts = parts;
-        this.unsent = parts.undone().unsent();
+    UndoneLines(SharedState shared, OpenProposals proposals, Background background, LongSupplier clock) {
+        this.shared = shared;
+        this.clock = clock;
+        this.unsent = shared.stores().undone().unsent();
         this.proposals = proposals;
         this.background = background;
-        this.dueNanos = parts.clock().getAsLong();
+        this.dueNanos = clock.getAsLong();
     }
 
     /// The stored form of a line is a command of the log, which every later version reads.
@@ -106,14 +109,18 @@ final class UndoneLines implements TurnTaker {
 
     /// Otherwise each attempt would add an empty change to the log.
     private boolean isReadByAll(Change.Undone change) {
-        return decode(parts.encoder().apply(proposal(change))).isPresent();
+        return decode(shared.cluster().encoder().apply(proposal(change))).isPresent();
     }
 
     /// The last run may have ended between the commit of a line and its removal from the queue.
     private boolean isRecorded(Change.Undone change) {
-        return parts.catalog().read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX)).stream()
+        return shared
+                .stores()
+                .catalog()
+                .read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX))
+                .stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
-                        && line.by().node().equals(parts.node()))
+                        && line.by().node().equals(shared.cluster().node()))
                 .flatMap(line -> line.state().stream())
                 .anyMatch(state -> state.content().equals(change.content())
                         && state.attributes().mtimeNanos()
@@ -148,7 +155,7 @@ final class UndoneLines implements TurnTaker {
 
     private void ended(boolean isSent) {
         isSending = false;
-        dueNanos = parts.clock().getAsLong() + (isSent ? 0 : RETRY_NANOS);
+        dueNanos = clock.getAsLong() + (isSent ? 0 : RETRY_NANOS);
     }
 
     private void warn(IOException cause) {

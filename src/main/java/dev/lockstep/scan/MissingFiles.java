@@ -45,18 +45,16 @@ final class MissingFiles {
     /// @param drain runs a task in the loop once `hints` has the events of all changes before the call
     /// @param take  handles these hints
     MissingFiles(
-            FolderRoot root,
+            ObservedFolder folder,
             Hints hints,
-            Observation observation,
-            DeletionGuard guard,
             Walk walk,
             LongSupplier clock,
             Consumer<Runnable> drain,
             Consumer<Hint> take) {
-        this.root = root;
+        this.root = folder.root();
         this.hints = hints;
-        this.observation = observation;
-        this.guard = guard;
+        this.observation = folder.observation();
+        this.guard = folder.guard();
         this.walk = walk;
         this.clock = clock;
         this.drain = drain;

@@ -34,7 +34,8 @@ public final class SelfCheck {
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
     private final Supplier<Duration> every;
-    private final Parts parts;
+    private final Reading reading;
+    private final Host host;
     private final ByteBuffer buffer = ByteBuffer.allocate(Scrub.BUFFER_BYTES);
     private final Deque<Inode> files = new ArrayDeque<>();
     private final Deque<Digest> old = new ArrayDeque<>();
@@ -47,21 +48,19 @@ public final class SelfCheck {
     /// Differences between folder and catalog that were not repaired.
     private volatile List<String> differences = List.of();
 
-    /// The parts that a check uses.
+    /// @param scrub reads files at the given pace
+    public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
+
+    /// The node that is checked.
     ///
     /// @param differences between folder and catalog, except those that have a known reason
-    /// @param scrub       reads files at the given pace
     /// @param repair      compares catalog, index and folder again and removes the differences
     /// @param isBusy      whether the node has other work
     /// @param runningTime time that the node has run, over all its starts
     /// @param wallClock   for the time that people see
     /// @param save        keeps the progress for the next start
-    public record Parts(
+    public record Host(
             Supplier<List<String>> differences,
-            Scrub scrub,
-            OldContentCheck old,
-            ReadThrottle pace,
-            ReadThrottle.Rest rest,
             Runnable repair,
             BooleanSupplier isBusy,
             Supplier<Duration> runningTime,
@@ -81,14 +80,15 @@ public final class SelfCheck {
 
     /// @param every time from one reading of all contents to the next; zero for no checks
     /// @param saved the progress of earlier runs, empty if there is none
-    public SelfCheck(Supplier<Duration> every, String saved, Parts parts) {
+    public SelfCheck(Supplier<Duration> every, String saved, Reading reading, Host host) {
         this.every = every;
-        this.parts = parts;
+        this.reading = reading;
+        this.host = host;
         this.progress = CheckProgress.parse(saved);
     }
 
     public State state() {
-        Scrub.Progress read = parts.scrub().progress();
+        Scrub.Progress read = reading.scrub().progress();
         List<String> left = new ArrayList<>(differences);
         read.damaged().stream()
                 .filter(one -> !one.reason().equals(Scrub.REPAIRED))
@@ -110,13 +110,13 @@ public final class SelfCheck {
     public Duration step() throws IOException {
         Duration rest = restOrWork();
         if (!rest.isZero()) {
-            parts.pace().pause();
+            reading.pace().pause();
         }
         return rest;
     }
 
     private Duration restOrWork() throws IOException {
-        Duration now = parts.runningTime().get();
+        Duration now = host.runningTime().get();
         if (every.get().isZero()) {
             return IDLE_REST;
         }
@@ -125,7 +125,7 @@ public final class SelfCheck {
         if (!isReadDue && !isCompareDue) {
             return IDLE_REST;
         }
-        if (!parts.isBusy().getAsBoolean()) {
+        if (!host.isBusy().getAsBoolean()) {
             busySince = null;
         } else if (busySince == null) {
             busySince = now;
@@ -145,14 +145,14 @@ public final class SelfCheck {
     // --- comparing the folder with the catalog ---
 
     private void compare(Duration now) {
-        List<String> found = lasting(parts.differences().get());
+        List<String> found = lasting(host.differences().get());
         if (!found.isEmpty()) {
             found.stream()
                     .limit(LOGGED_MAX)
                     .forEach(one -> log.atWarn()
                             .addKeyValue("difference", one)
                             .log("the folder differs from the catalog; repairing it"));
-            parts.repair().run();
+            host.repair().run();
         }
         List<String> left = lasting(found);
         if (!found.isEmpty()) {
@@ -172,8 +172,8 @@ public final class SelfCheck {
         if (found.isEmpty()) {
             return found;
         }
-        parts.rest().rest(CONFIRM_AFTER);
-        List<String> now = parts.differences().get();
+        reading.rest().rest(CONFIRM_AFTER);
+        List<String> now = host.differences().get();
         return found.stream().filter(now::contains).toList();
     }
 
@@ -187,20 +187,20 @@ public final class SelfCheck {
         Digest content = file == null ? old.pollFirst() : null;
         String name = "";
         if (file != null) {
-            parts.scrub().check(file, buffer);
+            reading.scrub().check(file, buffer);
             name = name(file);
         } else if (content != null) {
-            repaired.addAndGet(parts.old().isRight(content, parts.pace()) ? 0 : 1);
+            repaired.addAndGet(reading.old().isRight(content, reading.pace()) ? 0 : 1);
             name = content.toString();
         } else {
             end();
         }
-        if (parts.scrub().isClosed()) {
+        if (reading.scrub().isClosed()) {
             // It may not have been read to its end.
             return;
         }
         progress = progress.reading(progress.readDue(), name);
-        parts.pace().accept(0);
+        reading.pace().accept(0);
         if (!isBegun || now.minus(savedAt).compareTo(SAVE_EVERY) >= 0) {
             save(now);
         }
@@ -210,16 +210,16 @@ public final class SelfCheck {
     private void begin(Duration now) throws IOException {
         String after = progress.after();
         if (after.isEmpty()) {
-            repaired.addAndGet(placedAgain(parts.scrub().progress()));
-            parts.scrub().forget();
+            repaired.addAndGet(placedAgain(reading.scrub().progress()));
+            reading.scrub().forget();
             progress = progress.reading(now.plus(every.get()), "");
         }
-        List<Inode> all = parts.scrub().files().stream().sorted().toList();
+        List<Inode> all = reading.scrub().files().stream().sorted().toList();
         boolean isInOld = !after.isEmpty() && !after.contains(" ");
         if (!isInOld) {
             all.stream().filter(file -> isAfter(file, after)).forEach(files::add);
         }
-        parts.old().list().stream()
+        reading.old().list().stream()
                 .sorted((one, other) -> one.toString().compareTo(other.toString()))
                 .filter(one -> !isInOld || one.toString().compareTo(after) > 0)
                 .forEach(old::add);
@@ -228,8 +228,8 @@ public final class SelfCheck {
 
     private void end() {
         isBegun = false;
-        Scrub.Progress read = parts.scrub().progress();
-        progress = progress.finished(parts.wallClock().millis());
+        Scrub.Progress read = reading.scrub().progress();
+        progress = progress.finished(host.wallClock().millis());
         log.atInfo()
                 .addKeyValue("damaged", read.damaged().size())
                 .addKeyValue("unreadable", read.unreadable().size())
@@ -260,6 +260,6 @@ public final class SelfCheck {
 
     /// Call this after the last [#step].
     public void save() {
-        parts.save().accept(progress.toString());
+        host.save().accept(progress.toString());
     }
 }

@@ -49,7 +49,7 @@ public final class LoneNode implements AutoCloseable {
     }
 
     PathEdits paths() {
-        return node.requests().edits().paths();
+        return node.editing().edits().paths();
     }
 
     public Path folder() {

@@ -4,6 +4,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreeScanner;
+import com.sun.source.util.Trees;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -11,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +32,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
@@ -143,19 +154,56 @@ class ArchitectureTest {
         assertThat(missing).isEmpty();
     }
 
-    /// Imports do not count. The class of system calls is a list, which nobody reads from top to bottom.
+    /// From the first annotation to the closing brace, as the compiler's parser finds them.
     @Test
-    void noClassHasMoreThan500Lines() throws IOException {
-        Map<String, Long> tooLong = new TreeMap<>();
-        for (Path file : sources()) {
-            long lines = Files.readAllLines(file).stream()
-                    .filter(line -> !line.startsWith("import "))
-                    .count();
-            if (lines > 500 && !file.endsWith("NativeFolderRoot.java")) {
-                tooLong.put(file.getFileName().toString(), lines);
+    void noFunctionHasMoreThan70Lines() throws IOException {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        Map<String, Long> lines = new TreeMap<>();
+        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            JavacTask task = (JavacTask)
+                    compiler.getTask(null, files, null, null, null, files.getJavaFileObjectsFromPaths(sources()));
+            SourcePositions positions = Trees.instance(task).getSourcePositions();
+            for (CompilationUnitTree unit : task.parse()) {
+                new TreeScanner<@Nullable Void, @Nullable Void>() {
+                    @Override
+                    public @Nullable Void visitMethod(MethodTree method, @Nullable Void nothing) {
+                        long first = unit.getLineMap().getLineNumber(positions.getStartPosition(unit, method));
+                        long last = unit.getLineMap().getLineNumber(positions.getEndPosition(unit, method));
+                        lines.put(unit.getSourceFile().getName() + ":" + first, last - first + 1);
+                        return super.visitMethod(method, nothing);
+                    }
+                }.scan(unit, null);
             }
         }
-        assertThat(tooLong).isEmpty();
+        assertThat(lines).isNotEmpty();
+        assertThat(lines.entrySet())
+                .filteredOn(function -> function.getValue() > 70)
+                .isEmpty();
+    }
+
+    /// A record of values may have any number of components, and a system call has six arguments of its own.
+    @Test
+    void noFunctionHasMoreThan7Parameters() {
+        assertThat(written()
+                        .flatMap(type -> type.getCodeUnits().stream())
+                        .filter(function -> !function.getModifiers().contains(JavaModifier.SYNTHETIC))
+                        .filter(function -> function.getRawParameterTypes().size() > 7)
+                        .filter(function -> !(function.isConstructor()
+                                && function.getOwner().isRecord()
+                                && function.getRawParameterTypes().stream()
+                                        .noneMatch(ArchitectureTest::isCollaborator)))
+                        .map(function -> function.getOwner().getSimpleName() + "." + function.getName()))
+                .containsExactly("NativeCalls.call");
+    }
+
+    /// A function, or an object of the program that has an identity.
+    private static boolean isCollaborator(JavaClass type) {
+        return type.getPackageName().equals("java.util.function")
+                || type.isEquivalentTo(Runnable.class)
+                || (isWritten(type)
+                        && !type.isInterface()
+                        && !type.isEnum()
+                        && type.tryGetMethod("equals", Object.class).isEmpty());
     }
 
     /// Records are values, and commands have a field for each option.

@@ -2,9 +2,12 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.InlineContents;
+import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.folder.Location;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Attributes;
@@ -21,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,15 +132,15 @@ final class SyncPointsTest {
         backlog.handled(1);
         Background here = new Background(Runnable::run, Runnable::run);
         try (FolderRoot root = NativeFolderRoot.open(solo.folder)) {
-            SyncPoints points = new SyncPoints(
-                    root,
-                    new Durability(List.of(root), System::nanoTime, () -> {}, solo.lostWrites::set),
+            FolderStores stores = new FolderStores(
+                    solo.catalog,
                     solo.index,
+                    root,
+                    new Location(root, ContentStore.STAGED, false),
                     solo.contents(),
-                    backlog,
-                    () -> true,
-                    here,
-                    System::nanoTime);
+                    new UndoneFiles(root, root, solo.contents(), InstantSource.system()),
+                    new Durability(List.of(root), System::nanoTime, () -> {}, solo.lostWrites::set));
+            SyncPoints points = new SyncPoints(stores, backlog, () -> true, here, System::nanoTime);
             CompletableFuture<Void> done = points.request(1);
 
             points.step(System.nanoTime());

@@ -3,7 +3,6 @@ package dev.lockstep.simulation;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
-import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.consensus.MemberList;
@@ -12,16 +11,20 @@ import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.edit.EqualCopies;
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.Kind;
+import dev.lockstep.folder.Location;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.CatalogDriver;
+import dev.lockstep.propose.Proposer;
 import dev.lockstep.query.Changes;
 import dev.lockstep.query.LogProgress;
 import dev.lockstep.query.ReadPoint;
+import dev.lockstep.replica.ClusterLink;
 import dev.lockstep.replica.FolderReplica;
+import dev.lockstep.replica.FolderStores;
 import dev.lockstep.replica.PreviousRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,37 +105,11 @@ final class SimulatedProcess {
         Consensus consensus = simulation.log().start(machine.member(), driver);
         peering = new Peering(consensus, new SimulatedTransfer(this, simulation, store));
         undone = new UndoneFiles(folder, state, store, InstantSource.fixed(Instant.EPOCH));
-        long clockAtNanos = simulation.time().nowNanos();
-        FolderReplica started = new FolderReplica(new FolderReplica.Parts(
-                machine.member().node(),
-                machine.nextIncarnation(),
-                machine.isWitness() ? new Catalog(new MemoryStore()) : opened,
-                index,
-                folder,
-                state,
-                ContentStore.STAGED,
-                undone,
-                new Durability(
-                        List.of(folder, state),
-                        () -> simulation.time().nowNanos(),
-                        () -> {},
-                        _ -> endAfterLostWrites()),
-                store,
-                transfer(),
-                consensus::propose,
-                () -> simulation.hasTwoSites() ? 64 << 10 : 0,
-                () -> Proposal.CHANGES_MAX,
-                proposal -> CommandCodec.encode(new Command.Propose(proposal)),
-                (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
-                task -> later(simulation.upTo(READING_TAKES_MAX), () -> read(task)),
-                () -> simulation.time().nowNanos() - clockAtNanos + 1,
-                machine,
-                () -> watch().drain(),
-                directory -> {},
-                directory -> watch().watchEmpty(directory),
-                simulation.wholeTreeFilesMin(),
-                simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1),
-                this::ended));
+        Durability durability = new Durability(
+                List.of(folder, state), () -> simulation.time().nowNanos(), () -> {}, _ -> endAfterLostWrites());
+        Location staged = new Location(state, ContentStore.STAGED, false);
+        FolderReplica started =
+                replica(new FolderStores(opened, index, folder, staged, store, undone, durability), consensus);
         replica = started;
         changes = new Changes(opened, new ReadPoint(consensus, opened), new LogProgress(0), started);
         watch = new SimulatedWatch(
@@ -163,6 +140,30 @@ final class SimulatedProcess {
         if (simulation.operators().isPresent()) {
             upkeep.start();
         }
+    }
+
+    private FolderReplica replica(FolderStores stores, Consensus consensus) {
+        long clockAtNanos = simulation.time().nowNanos();
+        ClusterLink link = new ClusterLink(
+                machine.member().node(),
+                machine.nextIncarnation(),
+                transfer(),
+                new Proposer.Cluster(
+                        consensus::propose, () -> simulation.hasTwoSites() ? 64 << 10 : 0, () -> Proposal.CHANGES_MAX),
+                proposal -> CommandCodec.encode(new Command.Propose(proposal)));
+        return new FolderReplica(
+                machine.isWitness() ? stores.ofWitness() : stores,
+                link,
+                new FolderReplica.Scheduling(
+                        (work, _) -> loop = new SimulatedLoop(this, simulation.time(), simulation::lag, work),
+                        task -> later(simulation.upTo(READING_TAKES_MAX), () -> read(task)),
+                        () -> simulation.time().nowNanos() - clockAtNanos + 1,
+                        machine,
+                        this::ended),
+                new FolderReplica.Watching(
+                        () -> watch().drain(), directory -> {}, directory -> watch().watchEmpty(directory)),
+                new FolderReplica.Thresholds(
+                        simulation.wholeTreeFilesMin(), simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)));
     }
 
     private void applied(long logIndex) {

@@ -108,7 +108,7 @@ final class Simulation {
 
     /// Most directories of a run are small.
     int wholeTreeFilesMin() {
-        return setting.seed() % 3 == 0 ? FolderReplica.WHOLE_TREE_FILES_MIN : 1;
+        return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
     boolean hasTwoSites() {

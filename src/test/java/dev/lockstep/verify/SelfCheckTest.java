@@ -113,12 +113,9 @@ final class SelfCheckTest {
         check = new SelfCheck(
                 () -> every,
                 saved,
-                new SelfCheck.Parts(
+                new SelfCheck.Reading(scrub, old, pace, rest),
+                new SelfCheck.Host(
                         () -> List.copyOf(differences),
-                        scrub,
-                        old,
-                        pace,
-                        rest,
                         repair,
                         () -> isBusy,
                         () -> runningTime,

@@ -1,15 +1,43 @@
 package dev.lockstep.node;
 
+import dev.lockstep.periodic.Periodic;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The parts of a node that have to be closed, the last one first.
-final class CloseStack implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(CloseStack.class);
+/// Starts the background loops of a node, and closes them and its other parts, the last one first.
+final class Lifecycle implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Lifecycle.class);
 
     private final Deque<Runnable> toClose = new ArrayDeque<>();
+    private final Consumer<String> tell;
+    private final Consumer<Throwable> failed;
+
+    Lifecycle(Consumer<String> tell, Consumer<Throwable> failed) {
+        this.tell = tell;
+        this.failed = failed;
+    }
+
+    /// Prints a line on the terminal.
+    void tell(String line) {
+        tell.accept(line);
+    }
+
+    /// Ends the process.
+    void fail(Throwable cause) {
+        failed.accept(cause);
+    }
+
+    void every(String name, Duration pause, Periodic.Task task) {
+        add(Periodic.every(name, pause, task, failed)).start();
+    }
+
+    void paced(String name, Periodic.Round round) {
+        add(Periodic.paced(name, round, failed)).start();
+    }
 
     /// A failure to close the part is logged.
     <T extends AutoCloseable> T add(T part) {

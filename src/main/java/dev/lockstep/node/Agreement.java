@@ -1,0 +1,100 @@
+package dev.lockstep.node;
+
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.cluster.Identity;
+import dev.lockstep.cluster.JoinAnswers;
+import dev.lockstep.cluster.KnownMembers;
+import dev.lockstep.cluster.MemberAddresses;
+import dev.lockstep.cluster.Members;
+import dev.lockstep.cluster.PeerQuestions;
+import dev.lockstep.consensus.Consensus;
+import dev.lockstep.consensus.ratis.RatisConfig;
+import dev.lockstep.consensus.ratis.RatisConsensus;
+import dev.lockstep.consensus.transport.PeerPort;
+import dev.lockstep.model.Member;
+import dev.lockstep.query.LogProgress;
+import dev.lockstep.state.StartRefused;
+import dev.lockstep.state.StateDirectory;
+/// The log, the catalog that it drives, and the members that agree on it.
+///
+/// @param questions   to the servers
+/// @param withWitness the same questions to the witness, too
+import dev.lockstep.verify.CatalogComparison;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+record Agreement(
+        Consensus consensus,
+        CatalogDriver driver,
+        LogProgress progress,
+        CatalogComparison comparison,
+        Members members,
+        PeerQuestions questions,
+        PeerQuestions withWitness) {
+
+    /// Starts the log, and answers the calls about members.
+    ///
+    /// @param onApplied runs on the applying thread after each log index
+    static Agreement start(ThisRun run, Endpoint endpoint, Storage storage, Runnable onApplied)
+            throws StartRefused, IOException, InterruptedException {
+        Catalog catalog = storage.catalog();
+        Member self = endpoint.self();
+        PeerPort port = endpoint.port();
+        CatalogComparison comparison = new CatalogComparison(run.node(), catalog);
+        LogProgress progress = run.life().add(new LogProgress(catalog.appliedIndex()));
+        LongConsumer passed = logIndex -> {
+            if (catalog.hasOwnerNumbers()) {
+                run.directory().useOwnerNumbers();
+            }
+            comparison.applied(logIndex);
+            progress.passed(logIndex);
+            onApplied.run();
+        };
+        CatalogDriver driver = new CatalogDriver(catalog, run.lastRun().syncedIndex(), passed, run.life()::fail);
+        RatisConsensus consensus = run.life().add(RatisConsensus.start(ratisConfig(run, endpoint), port, driver));
+        if (consensus.isOlder()) {
+            run.lastRun().wasRestored();
+        }
+        Members members = new Members(
+                self, consensus, catalog, endpoint.addresses(), run.config().state(), InstantSource.system());
+        KnownMembers known = new KnownMembers(endpoint.identity(), consensus, port);
+        port.admit(known);
+        port.serve(
+                JoinAnswers.PREFIX,
+                new JoinAnswers(
+                        endpoint.identity().cluster(),
+                        members,
+                        catalog,
+                        storage.folder(),
+                        port,
+                        InstantSource.system()));
+        port.serve("cluster.", (_, method, request) -> switch (method) {
+            case KnownMembers.LIST -> known.list();
+            case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(request);
+            default -> throw new IOException("no such call: " + method);
+        });
+        return new Agreement(
+                consensus,
+                driver,
+                progress,
+                comparison,
+                members,
+                new PeerQuestions(self, port, members::servers, members::all),
+                new PeerQuestions(self, port, members::list, members::all));
+    }
+
+    private static RatisConfig ratisConfig(ThisRun run, Endpoint endpoint) {
+        Identity identity = endpoint.identity();
+        return new RatisConfig(
+                identity.cluster(),
+                endpoint.self(),
+                identity.isJoiner() ? List.of() : identity.members(),
+                run.directory().part("raft"),
+                !StateDirectory.hasRun(run.directory().path()),
+                Long.getLong("lockstep.snapshotTriggerEntries", RatisConfig.SNAPSHOT_TRIGGER_ENTRIES),
+                Integer.getInteger("lockstep.segmentBytesMax", RatisConfig.SEGMENT_BYTES_MAX),
+                RatisConfig.SILENCE_MILLIS);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.lockstep.node;
+
+import dev.lockstep.cluster.PeerQuestions;
+import dev.lockstep.consensus.PeerCalls;
+import dev.lockstep.content.ContentStore;
+import dev.lockstep.retention.HistoryKeeper;
+import dev.lockstep.retention.Redundancy;
+import dev.lockstep.retention.StagedSweep;
+import dev.lockstep.retention.WitnessStore;
+/// Keeps old and undone contents on enough servers, and within their limits.
+import dev.lockstep.transfer.ContentSearch;
+import dev.lockstep.transfer.Transfer;
+import java.time.InstantSource;
+
+record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
+    /// Answers the calls of peers for contents from now on.
+    static ContentUpkeep open(
+            ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
+        PeerQuestions questions = agreement.questions();
+        ContentSearch search = replication.search();
+        HistoryKeeper history = new HistoryKeeper(
+                new Redundancy.Sources(
+                        run.node(),
+                        questions::voters,
+                        storage.catalog(),
+                        storage.contents(),
+                        search,
+                        replication.replica(),
+                        System::nanoTime),
+                agreement.progress(),
+                () -> run.config().tuned().retention(),
+                InstantSource.system(),
+                run.runningTime()::since);
+        HolderSurvey holders = new HolderSurvey(run.node(), questions::call, search, history);
+        PeerCalls.Service contents = (caller, method, request) -> method.equals(HolderSurvey.WITHOUT)
+                ? holders.serve(request)
+                : replication.lines().serveContent(caller, method, request);
+        endpoint.port().serve(Transfer.PREFIX, contents);
+        return new ContentUpkeep(
+                history, holders, UndoneKeeper.of(run.config(), storage.stores().undone(), run.runningTime(), search));
+    }
+
+    void begin(ThisRun run, Storage storage, Agreement agreement, Replication replication) {
+        Lifecycle life = run.life();
+        ContentStore contents = storage.contents();
+        ContentSearch search = replication.search();
+        if (run.terms().isWitness()) {
+            WitnessStore store =
+                    new WitnessStore(contents, new WitnessedServers(agreement.questions(), search, storage.catalog()));
+            contents.makesRoom(store);
+            life.every("deposit", WitnessStore.ROUND, store::tryRound);
+        } else {
+            contents.makesRoom(history.roomMaker());
+            life.paced("history", history::round);
+            StagedSweep sweep =
+                    new StagedSweep(contents, search, replication.replica(), agreement.consensus()::readIndex);
+            life.every("staged", StagedSweep.ROUND, sweep::tryRound);
+            life.paced("undone", undone::round);
+        }
+    }
+}

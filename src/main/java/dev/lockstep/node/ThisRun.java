@@ -1,0 +1,51 @@
+package dev.lockstep.node;
+
+import dev.lockstep.cluster.Identity;
+import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.cluster.LocalStore;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.state.DurableFiles;
+import dev.lockstep.state.Machine;
+import dev.lockstep.state.PortHolder;
+import dev.lockstep.state.RunningTime;
+import dev.lockstep.state.StartRefused;
+import dev.lockstep.state.StateDirectory;
+/// The facts with which all subsystems of a node start.
+///
+/// @param directory the state directory, locked
+import java.io.IOException;
+import java.time.InstantSource;
+
+record ThisRun(
+        NodeConfig config,
+        StateDirectory directory,
+        LocalStore own,
+        LastRun lastRun,
+        JoinTerms terms,
+        RunningTime runningTime,
+        Lifecycle life) {
+
+    /// Checks the settings, the directories and the ports.
+    static ThisRun begin(NodeConfig config, Lifecycle life) throws StartRefused, IOException, InterruptedException {
+        Machine machine = Machine.real();
+        config.check(machine);
+        if (config.hasKeys()) {
+            Identity.require(config.home());
+        }
+        DurableFiles files = new DurableFiles();
+        StateDirectory directory = life.add(StateDirectory.open(config.home(), machine, files));
+        PortHolder ports = new PortHolder(machine);
+        ports.requireFree("HTTP", config.http());
+        ports.requireFree("Raft", config.bound());
+        LocalStore own = LocalStore.open(config.home(), files);
+        LastRun lastRun = LastRun.follow(config.home(), machine, files, InstantSource.system());
+        JoinTerms terms = JoinTerms.read(config.state());
+        RunningTime runningTime =
+                life.add(RunningTime.open(config.state(), files, System::nanoTime, InstantSource.system()));
+        return new ThisRun(config, directory, own, lastRun, terms, runningTime, life);
+    }
+
+    NodeId node() {
+        return config.node();
+    }
+}

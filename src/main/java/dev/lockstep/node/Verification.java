@@ -1,0 +1,95 @@
+package dev.lockstep.node;
+
+import dev.lockstep.cluster.Members;
+import dev.lockstep.cluster.PeerQuestions;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.replica.FolderReplica;
+import dev.lockstep.verify.Barrier;
+import dev.lockstep.verify.CatalogComparison;
+import dev.lockstep.verify.DeepVerify;
+import dev.lockstep.verify.FolderAudit;
+import dev.lockstep.verify.FolderComparison;
+import dev.lockstep.verify.Gathering;
+import dev.lockstep.verify.Scrub;
+import dev.lockstep.verify.SelfCheck;
+/// Waits for the folders of all nodes and compares them: on request, and by itself in the background.
+import java.io.IOException;
+import java.time.InstantSource;
+
+public final class Verification {
+    private static final String PREFIX = "verify.";
+
+    private final Barrier barrier;
+    private final FolderComparison folders;
+    private final DeepVerify deepVerify;
+    private final CatalogComparison catalogs;
+    private final EditTrace trace;
+    private final OwnChecks own;
+
+    Verification(ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
+        FolderReplica replica = replication.replica();
+        FolderIndex index = storage.stores().index();
+        Members members = agreement.members();
+        PeerQuestions questions = agreement.questions();
+        PeerQuestions withFolder =
+                new PeerQuestions(endpoint.self(), endpoint.port(), members::withFolder, members::all);
+        Scrub scrub = run.life().add(new Scrub(index, storage.folder(), replica.repairs()::replaceDamaged));
+        FolderAudit audit = new FolderAudit(run.node(), storage.catalog(), index, storage.folder());
+        this.barrier = new Barrier(
+                run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
+        this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
+        this.folders = new FolderComparison(
+                barrier, run.terms().isWitness() ? audit::catalogOnly : audit::tree, deepVerify, questions);
+        this.catalogs = agreement.comparison();
+        this.trace = new EditTrace(run.node(), replica, questions, InstantSource.system());
+        this.own = new OwnChecks(
+                run,
+                storage.stores(),
+                replica,
+                audit,
+                () -> !replication.transfer().receiving().isEmpty());
+        endpoint.port().serve(PREFIX, (_, method, request) -> serve(method, request));
+    }
+
+    void begin(ThisRun run, PeerQuestions peers) {
+        Lifecycle life = run.life();
+        if (!run.terms().isWitness()) {
+            life.add(own).start(life::fail);
+        }
+        life.every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> catalogs.compare(peers, life::fail));
+    }
+
+    private Bytes serve(String method, Bytes request) throws IOException {
+        try {
+            return switch (method) {
+                case Barrier.PLACED -> barrier.placed(request);
+                case Gathering.COMMITTED -> barrier.gathering().committed(request);
+                case DeepVerify.DEEP -> deepVerify.serve(request);
+                case CatalogComparison.DIGESTS -> catalogs.encode();
+                case EditTrace.TRACE -> trace.answer(request);
+                case FolderComparison.TREE -> folders.tree(request);
+                default -> throw new IOException("no such call: " + method);
+            };
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("stopping", interrupted);
+        }
+    }
+
+    public Barrier barrier() {
+        return barrier;
+    }
+
+    public FolderComparison folders() {
+        return folders;
+    }
+
+    public EditTrace trace() {
+        return trace;
+    }
+
+    SelfCheck.State selfCheck() {
+        return own.state();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.lockstep.scan;
+
+import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.owners.Owners;
+import dev.lockstep.reconcile.ProposedFiles;
+/// The folder as the control loop sees it, with the rules by which a scan judges its files.
+///
+/// @param rules     new files that match are not entered into the observation
+/// @param undecided files with a proposal under way
+import dev.lockstep.reconcile.Reconciler.DirtySet;
+
+public record ObservedFolder(
+        FolderRoot root,
+        FolderIndex index,
+        Observation observation,
+        Owners owners,
+        FolderRules rules,
+        DeletionGuard guard,
+        ProposedFiles undecided) {
+
+    /// @param dirty receives the files whose observation changes
+    public static ObservedFolder of(FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty) {
+        return new ObservedFolder(
+                root,
+                index,
+                new Observation(index, dirty.files()),
+                owners,
+                new FolderRules(root),
+                new DeletionGuard(root, index),
+                new ProposedFiles());
+    }
+}
