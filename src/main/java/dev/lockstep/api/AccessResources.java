@@ -35,11 +35,11 @@ final class AccessResources {
     }
 
     void add(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Grant order = call.body(RequestBodies.Grant.class);
-        String name = ApiCall.required("name", order.name());
-        Role role = Role.parse(ApiCall.required("role", order.role()));
-        String secret = order.secret();
-        call.order(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
+        RequestBodies.Grant asked = call.body(RequestBodies.Grant.class);
+        String name = ApiCall.required("name", asked.name());
+        Role role = Role.parse(ApiCall.required("role", asked.role()));
+        String secret = asked.secret();
+        call.act(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
@@ -53,12 +53,12 @@ final class AccessResources {
     }
 
     void link(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.SignIn order = call.body(RequestBodies.SignIn.class);
-        Role role = Role.parse(ApiCall.required("role", order.role()));
-        Person person = new Person(Objects.requireNonNullElse(order.name(), Person.BROWSER), role);
+        RequestBodies.SignIn asked = call.body(RequestBodies.SignIn.class);
+        Role role = Role.parse(ApiCall.required("role", asked.role()));
+        Person person = new Person(Objects.requireNonNullElse(asked.name(), Person.BROWSER), role);
         String page = home.get();
         boolean isOpen = page.startsWith("http://");
-        call.order(() -> Optional.of(isOpen ? page : page + SIGN_IN.substring(1) + "?link=" + access.link(person)));
+        call.act(() -> Optional.of(isOpen ? page : page + SIGN_IN.substring(1) + "?link=" + access.link(person)));
     }
 
     private record OpenFolder(String folder, String url, boolean isOwn) {}

@@ -37,10 +37,10 @@ final class AdminResources {
     }
 
     void sync(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Sync order = call.body(RequestBodies.Sync.class);
+        RequestBodies.Sync asked = call.body(RequestBodies.Sync.class);
         Barrier.Reach reach =
-                order.all() ? Barrier.Reach.ALL : order.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
-        SyncReport report = node.verification().barrier().sync(reach, order.scan(), call.timeout());
+                asked.all() ? Barrier.Reach.ALL : asked.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
+        SyncReport report = node.verification().barrier().sync(reach, asked.scan(), call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
@@ -51,16 +51,16 @@ final class AdminResources {
     }
 
     void verify(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Verify order = call.body(RequestBodies.Verify.class);
-        VerifyReport report = order.deep()
-                ? node.verification().folders().verifyDeep(!order.isContinued(), call.timeout())
+        RequestBodies.Verify asked = call.body(RequestBodies.Verify.class);
+        VerifyReport report = asked.deep()
+                ? node.verification().folders().verifyDeep(!asked.isContinued(), call.timeout())
                 : node.verification().folders().verify(call.timeout());
         boolean isRunning = report.deep().stream().anyMatch(DeepState::running);
         call.json(isRunning ? HttpServletResponse.SC_ACCEPTED : HttpServletResponse.SC_OK, report);
     }
 
     void forget(ApiCall call) throws IOException, InterruptedException {
-        call.order(() -> Optional.of(node.editing().forgetter().forget(call.path(), call.timeout())
+        call.act(() -> Optional.of(node.editing().forgetter().forget(call.path(), call.timeout())
                 + " entries are not replicated any more; the files stay"));
     }
 
@@ -124,29 +124,29 @@ final class AdminResources {
     void renewKey(ApiCall call) throws IOException, InterruptedException {
         boolean hasSecret = node.config().secret().isPresent();
         call.report(() -> new Responses.Renewal(
-                node.members().renewal().order(hasSecret, node.holders()).value()));
+                node.members().renewal().begin(hasSecret, node.holders()).value()));
     }
 
     void invite(ApiCall call) throws IOException, InterruptedException {
-        call.order(() -> Optional.of(node.members().invite()));
+        call.act(() -> Optional.of(node.members().invite()));
     }
 
     void remove(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Dismiss order = call.body(RequestBodies.Dismiss.class);
+        RequestBodies.Dismiss asked = call.body(RequestBodies.Dismiss.class);
         call.report(() -> {
-            NodeId leaving = member(order.node());
+            NodeId leaving = member(asked.node());
             if (node.members().wasRemoved(leaving)) {
                 return new Responses.Done(true, false, null, null, List.of());
             }
-            List<String> losses = node.members().remove(leaving, order.force(), node.holders());
+            List<String> losses = node.members().remove(leaving, asked.force(), node.holders());
             return new Responses.Done(true, true, null, null, losses);
         });
     }
 
     void replace(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Dismiss order = call.body(RequestBodies.Dismiss.class);
+        RequestBodies.Dismiss asked = call.body(RequestBodies.Dismiss.class);
         call.report(() -> {
-            Members.Replaced replaced = node.members().replace(member(order.node()), order.force(), node.holders());
+            Members.Replaced replaced = node.members().replace(member(asked.node()), asked.force(), node.holders());
             return new Responses.Done(
                     true,
                     null,
@@ -157,9 +157,9 @@ final class AdminResources {
     }
 
     void address(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Readdress order = call.body(RequestBodies.Readdress.class);
+        RequestBodies.Readdress asked = call.body(RequestBodies.Readdress.class);
         call.perform(() -> node.members()
-                .moved(member(order.node()), Address.typed(ApiCall.required("address", order.address()), MEMBER)));
+                .moved(member(asked.node()), Address.typed(ApiCall.required("address", asked.address()), MEMBER)));
     }
 
     void transferLeadership(ApiCall call) throws IOException, InterruptedException {

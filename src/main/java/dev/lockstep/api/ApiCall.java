@@ -185,10 +185,10 @@ final class ApiCall {
         return !isHead();
     }
 
-    /// An order that may return a command to run on another server.
+    /// An action that may return a command to run on another server.
     @FunctionalInterface
-    interface Order {
-        Optional<String> give() throws IOException, InterruptedException;
+    interface Instructing {
+        Optional<String> run() throws IOException, InterruptedException;
     }
 
     @FunctionalInterface
@@ -196,17 +196,17 @@ final class ApiCall {
         void run() throws IOException, InterruptedException;
     }
 
-    /// An order that returns its answer.
+    /// An action that returns its answer.
     @FunctionalInterface
     interface Report {
-        Record give() throws IOException, InterruptedException;
+        Record run() throws IOException, InterruptedException;
     }
 
-    /// Answers 409 with the reason if the order fails.
-    void report(Report order) throws IOException, InterruptedException {
+    /// Answers 409 with the reason if the action fails.
+    void report(Report action) throws IOException, InterruptedException {
         Record answer;
         try {
-            answer = order.give();
+            answer = action.run();
         } catch (IOException refused) {
             error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
             return;
@@ -214,13 +214,13 @@ final class ApiCall {
         json(answer);
     }
 
-    void order(Order order) throws IOException, InterruptedException {
-        report(() -> new Responses.Done(true, null, null, order.give().orElse(null), null));
+    void act(Instructing action) throws IOException, InterruptedException {
+        report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
     }
 
-    /// Like [#order], without a command.
+    /// Like [#act], without a command.
     void perform(Action action) throws IOException, InterruptedException {
-        order(() -> {
+        act(() -> {
             action.run();
             return Optional.empty();
         });

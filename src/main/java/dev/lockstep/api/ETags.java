@@ -31,7 +31,7 @@ final class ETags {
     static boolean isWanted(HttpServletRequest request, Optional<String> tag) {
         List<String> lines = Collections.list(request.getHeaders("If-Match"));
         return lines.isEmpty()
-                || tag.filter(one -> listed(lines).anyMatch(isSame(one))).isPresent();
+                || tag.filter(one -> listed(lines).anyMatch(matching(one))).isPresent();
     }
 
     /// Whether `If-None-Match` contains the tag. Uses the weak comparison, because compressing proxies make tags
@@ -39,14 +39,14 @@ final class ETags {
     static boolean isKnown(HttpServletRequest request, String tag) {
         return listed(Collections.list(request.getHeaders("If-None-Match")))
                 .map(listed -> listed.startsWith(WEAK) ? listed.substring(WEAK.length()) : listed)
-                .anyMatch(isSame(tag));
+                .anyMatch(matching(tag));
     }
 
     private static Stream<String> listed(List<String> lines) {
         return Stream.of(String.join(",", lines).split(",", -1)).map(String::strip);
     }
 
-    private static Predicate<String> isSame(String tag) {
+    private static Predicate<String> matching(String tag) {
         return listed -> listed.equals("*") || listed.equals(tag);
     }
 }

@@ -63,7 +63,7 @@ final class HistoryResources {
         return null;
     }
 
-    private static boolean isMoved(ApiCall call) throws IOException {
+    private static boolean refuseIfMoved(ApiCall call) throws IOException {
         boolean isMoved = !call.clearance().isAsChecked();
         if (isMoved) {
             call.error(HttpServletResponse.SC_CONFLICT, "the path is being changed: ask again");
@@ -79,7 +79,7 @@ final class HistoryResources {
                         ? history.find(path, at.get(), isLocal(call))
                         : history.find(path, ApiCall.revision(call.request()), isLocal(call)),
                 call);
-        if (found != null && !isMoved(call)) {
+        if (found != null && !refuseIfMoved(call)) {
             try (FileRevision file = found.value()) {
                 FileAnswer.send(file, call);
             }
@@ -102,7 +102,7 @@ final class HistoryResources {
                         ? history.list(path, excerpt, at.get(), isLocal(call))
                         : history.list(path, excerpt, withDeleted, isLocal(call)),
                 call);
-        if (found != null && !isMoved(call)) {
+        if (found != null && !refuseIfMoved(call)) {
             call.json(shown(found.value(), call.clearance()));
         }
     }
@@ -157,7 +157,7 @@ final class HistoryResources {
         ReadResult.Found<PathHistory> found = found(
                 history.log(call.path(), isLocal(call), limit, (from, at) -> sender.maySee(from, at, Optional.empty())),
                 call);
-        if (found != null && !isMoved(call)) {
+        if (found != null && !refuseIfMoved(call)) {
             call.json(found.value());
         }
     }

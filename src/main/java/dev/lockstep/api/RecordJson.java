@@ -29,18 +29,18 @@ public final class RecordJson {
 
     /// Leaves out the components that are null.
     ///
-    /// @param order one of [RequestBodies]
-    public static String write(Record order) {
+    /// @param asked one of [RequestBodies]
+    public static String write(Record asked) {
         Map<String, Object> fields = new LinkedHashMap<>();
         try {
-            for (RecordComponent component : order.getClass().getRecordComponents()) {
-                Object value = component.getAccessor().invoke(order);
+            for (RecordComponent component : asked.getClass().getRecordComponents()) {
+                Object value = component.getAccessor().invoke(asked);
                 if (value != null) {
                     fields.put(name(component), value);
                 }
             }
         } catch (ReflectiveOperationException bug) {
-            throw new IllegalStateException("cannot write " + order.getClass(), bug);
+            throw new IllegalStateException("cannot write " + asked.getClass(), bug);
         }
         return JsonMapper.shared().writeValueAsString(fields);
     }

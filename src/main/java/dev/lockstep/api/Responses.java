@@ -19,7 +19,7 @@ public final class Responses {
     /// The body of every error.
     public record Failure(String error) {}
 
-    /// An order was carried out.
+    /// An action was carried out.
     ///
     /// @param changed false if it had been carried out before; null if the route does not say
     /// @param command the result for people, such as a command to run on another server

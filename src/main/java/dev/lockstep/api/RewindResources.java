@@ -41,8 +41,8 @@ final class RewindResources {
     /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
-        RequestBodies.Revert order = call.body(RequestBodies.Revert.class);
-        String to = order.to();
+        RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
+        String to = asked.to();
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
         if (moment.isEmpty()) {
@@ -57,11 +57,11 @@ final class RewindResources {
         Rewinder.Wish wish = new Rewinder.Wish(
                 path,
                 moment.getAsLong(),
-                order.now() == null ? OptionalLong.empty() : OptionalLong.of(order.now()),
-                order.node().isEmpty() ? null : NodeId.typed(order.node()),
-                order.keepNew(),
+                asked.now() == null ? OptionalLong.empty() : OptionalLong.of(asked.now()),
+                asked.node().isEmpty() ? null : NodeId.typed(asked.node()),
+                asked.keepNew(),
                 isDeletion);
-        boolean isPlan = order.plan() == null || order.plan();
+        boolean isPlan = asked.plan() == null || asked.plan();
         if (!isPlan && wish.now().isPresent()) {
             // Somebody has agreed to the plan.
             make(wish, call);

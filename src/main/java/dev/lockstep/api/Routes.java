@@ -71,7 +71,7 @@ final class Routes {
         files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
         changes(node, overview);
         state(new StateResources(node, overview, events, board));
-        orders(
+        administration(
                 new AdminResources(node, overview),
                 new AccessResources(own, board, () -> own.home(node.address().host()), dashboard));
     }
@@ -123,27 +123,27 @@ final class Routes {
         add("GET", "/v1/ignored/", READ, NOTHING, asOnDisk(Wish.READ, IGNORED), state::ignored);
     }
 
-    private void orders(AdminResources orders, AccessResources access) {
-        add("POST", "/v1/sync", WRITE, FOLDER, allowed(SYNCED), orders::sync);
-        add("POST", "/v1/gather/", WRITE, FOLDER, allowed(GATHERED), orders::gather);
-        add("POST", "/v1/verify", ADMIN, FOLDER, REFUSED, orders::verify);
-        add("POST", "/v1/forget/", ADMIN, WRITER, REFUSED, orders::forget);
-        add("POST", "/v1/disks/", ADMIN, FOLDER, REFUSED, orders::acceptDisk);
-        add("POST", "/v1/deletions/restore", ADMIN, FOLDER, REFUSED, orders::restoreMissing);
-        add("POST", "/v1/deletions/resume", ADMIN, FOLDER, REFUSED, orders::resumeDeletions);
-        add("POST", "/v1/members/invite", ADMIN, NOTHING, REFUSED, orders::invite);
-        add("POST", "/v1/members/remove", ADMIN, NOTHING, REFUSED, orders::remove);
-        add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, orders::replace);
-        add("POST", "/v1/members/renew", ADMIN, NOTHING, REFUSED, orders::renewKey);
-        add("POST", "/v1/members/address", ADMIN, NOTHING, REFUSED, orders::address);
-        add("POST", "/v1/leader/transfer", ADMIN, NOTHING, REFUSED, orders::transferLeadership);
-        add("POST", "/v1/leader/pin", ADMIN, NOTHING, REFUSED, orders::pinLeader);
-        add("POST", "/v1/leader/unpin", ADMIN, NOTHING, REFUSED, orders::unpinLeader);
-        add("GET", "/v1/owners", READ, NOTHING, allowed("owners"), orders::owners);
-        add("POST", "/v1/owners/numbers", ADMIN, WRITER, REFUSED, orders::useOwnerNumbers);
-        add("POST", "/v1/reload", ADMIN, NOTHING, REFUSED, orders::reload);
-        add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, orders::tryLines);
-        add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, orders::hooks);
+    private void administration(AdminResources admin, AccessResources access) {
+        add("POST", "/v1/sync", WRITE, FOLDER, allowed(SYNCED), admin::sync);
+        add("POST", "/v1/gather/", WRITE, FOLDER, allowed(GATHERED), admin::gather);
+        add("POST", "/v1/verify", ADMIN, FOLDER, REFUSED, admin::verify);
+        add("POST", "/v1/forget/", ADMIN, WRITER, REFUSED, admin::forget);
+        add("POST", "/v1/disks/", ADMIN, FOLDER, REFUSED, admin::acceptDisk);
+        add("POST", "/v1/deletions/restore", ADMIN, FOLDER, REFUSED, admin::restoreMissing);
+        add("POST", "/v1/deletions/resume", ADMIN, FOLDER, REFUSED, admin::resumeDeletions);
+        add("POST", "/v1/members/invite", ADMIN, NOTHING, REFUSED, admin::invite);
+        add("POST", "/v1/members/remove", ADMIN, NOTHING, REFUSED, admin::remove);
+        add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, admin::replace);
+        add("POST", "/v1/members/renew", ADMIN, NOTHING, REFUSED, admin::renewKey);
+        add("POST", "/v1/members/address", ADMIN, NOTHING, REFUSED, admin::address);
+        add("POST", "/v1/leader/transfer", ADMIN, NOTHING, REFUSED, admin::transferLeadership);
+        add("POST", "/v1/leader/pin", ADMIN, NOTHING, REFUSED, admin::pinLeader);
+        add("POST", "/v1/leader/unpin", ADMIN, NOTHING, REFUSED, admin::unpinLeader);
+        add("GET", "/v1/owners", READ, NOTHING, allowed("owners"), admin::owners);
+        add("POST", "/v1/owners/numbers", ADMIN, WRITER, REFUSED, admin::useOwnerNumbers);
+        add("POST", "/v1/reload", ADMIN, NOTHING, REFUSED, admin::reload);
+        add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, admin::tryLines);
+        add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, admin::hooks);
         add("GET", "/v1/access", READ, NOTHING, REFUSED, access::list);
         add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, access::add);
         add("POST", "/v1/access/remove", ADMIN, NOTHING, REFUSED, access::remove);

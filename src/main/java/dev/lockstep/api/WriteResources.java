@@ -135,12 +135,12 @@ final class WriteResources {
     }
 
     void settle(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Decide order = call.body(RequestBodies.Decide.class);
+        RequestBodies.Decide asked = call.body(RequestBodies.Decide.class);
         Conflicts.Settlement settlement = new Conflicts.Settlement(
-                PathParameter.shown(order.copy()),
-                Revision.parse(order.copyRevision()),
-                Optional.ofNullable(order.fileRevision()).map(Revision::parse),
-                keep(order.keep()));
+                PathParameter.shown(asked.copy()),
+                Revision.parse(asked.copyRevision()),
+                Optional.ofNullable(asked.fileRevision()).map(Revision::parse),
+                keep(asked.keep()));
         WriteResult result = edits(call).conflicts().settle(settlement, TIMEOUT);
         if (result instanceof WriteResult.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
             call.json(Map.of("path", kept.toString()));

@@ -4,7 +4,7 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 
-/// A name in a directory, taken or free.
+/// A name in a directory of the catalog, taken or free.
 record CatalogName(EntryId parent, Name name) implements Comparable<CatalogName> {
     static CatalogName of(Entry entry) {
         return new CatalogName(entry.parent(), entry.name());

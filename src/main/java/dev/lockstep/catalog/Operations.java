@@ -9,8 +9,9 @@ import dev.lockstep.wire.Wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The last proposal of a node that took effect. In each incarnation, proposals take effect in sequence, without
-/// gaps.
+/// Deduplication by client session (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.3), which
+/// makes proposals idempotent: the last proposal of a node that took effect. In each incarnation, proposals take
+/// effect in sequence, without gaps.
 ///
 /// @param incarnation the newest one; 0 before the first
 /// @param lastSequence the last proposal that took effect in it

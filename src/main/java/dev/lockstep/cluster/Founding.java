@@ -109,7 +109,7 @@ public final class Founding {
         List<String> strangers = new ArrayList<>();
         for (Map.Entry<NodeId, PeerHello> peer : peers.entrySet()) {
             if (peer.getValue().isReplaced()) {
-                throw wasReplaced();
+                throw replacedRefusal();
             }
             if (peer.getValue()
                     .cluster()
@@ -129,7 +129,7 @@ public final class Founding {
         }
     }
 
-    private StartRefused wasReplaced() {
+    private StartRefused replacedRefusal() {
         return new StartRefused("the store of " + home.node() + " was replaced (lockstep members replace): to"
                 + " come back, start with an empty state directory instead of " + home.state());
     }
@@ -196,7 +196,7 @@ public final class Founding {
             return;
         }
         if (peer.isReplaced()) {
-            throw wasReplaced();
+            throw replacedRefusal();
         }
         if (peer.member(home.node()).isEmpty()) {
             throw new StartRefused("the peers run a cluster without " + home.node() + ", its members are "

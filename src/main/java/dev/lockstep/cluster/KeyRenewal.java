@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Key rotation. A store's id is the digest of its key, so the node leaves the cluster as one store and joins as
 /// another, with the same log, folder and history. Each step is durable, and a restart resumes at the next:
 ///
-/// 1. [#order] makes the new key, and has the cluster admit it.
+/// 1. [#begin] makes the new key, and has the cluster admit it.
 /// 2. [#round] removes the old store. The old key stays in use meanwhile: the removal may need its vote.
 /// 3. [#recordRemoval] notes that the cluster has refused the old key.
 /// 4. [#complete] puts the new key in its place at the next start, after which [Promotion] makes it a member.
@@ -62,7 +62,7 @@ public final class KeyRenewal {
     /// @param hasSecret whether this node takes part in [Seats]
     /// @return the id of the new store
     /// @throws IOException if the cluster cannot do without this node for a moment; then the old key stays
-    public StoreId order(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
+    public StoreId begin(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
         if (!self.store().isKey()) {
             throw new IOException("this cluster is bound to one machine (--peers), and its nodes have no keys");
         }
@@ -115,7 +115,7 @@ public final class KeyRenewal {
         new Identity(Identity.read(state).orElseThrow().cluster(), renewed, others, lost.size()).write(files, next);
     }
 
-    /// Waits for an order, and removes the old store.
+    /// Waits for [#begin], and removes the old store.
     ///
     /// @return the pause before the next round; empty once the store is removed
     public Optional<Duration> round(Departure.Survey survey) throws InterruptedException {

@@ -40,14 +40,14 @@ public record LineTrial(
             return of(peer, "nothing", line, null, null);
         }
         // The first call may wait behind a large packet. The second one then has a new connection.
-        boolean isFirstAnswered = isAnswered(questions, peer);
-        if (!isFirstAnswered && !isAnswered(questions, peer)) {
+        boolean isFirstAnswered = ping(questions, peer);
+        if (!isFirstAnswered && !ping(questions, peer)) {
             return of(peer, "nothing", line, null, null);
         }
         try {
             return of(peer, "all", line, rate(questions, peer, line, true), rate(questions, peer, line, false));
         } catch (PeerCalls.Silent swallowed) {
-            return of(peer, isAnswered(questions, peer) ? "small" : "nothing", line, null, null);
+            return of(peer, ping(questions, peer) ? "small" : "nothing", line, null, null);
         } catch (IOException olderBuild) {
             return of(peer, "all", line, null, null);
         }
@@ -59,7 +59,7 @@ public record LineTrial(
         return new LineTrial(peer.value(), passes, micros, line.isFar(), send, receive);
     }
 
-    private static boolean isAnswered(PeerQuestions questions, NodeId peer) throws InterruptedException {
+    private static boolean ping(PeerQuestions questions, NodeId peer) throws InterruptedException {
         try {
             probe(questions, peer, 0, 0);
             return true;

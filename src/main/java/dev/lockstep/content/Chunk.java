@@ -4,8 +4,8 @@ import dev.lockstep.model.Bytes;
 import java.io.IOException;
 import java.util.List;
 
-/// A chunk of a content, by content-defined chunking. Only the bytes just before a cut decide its place, so two
-/// revisions are cut at the same places where their bytes are equal, even after an insertion.
+/// A piece of a content, by content-defined chunking. Only the bytes just before a cut decide its offset, so two
+/// revisions are cut alike where their bytes are equal, even after an insertion.
 ///
 /// @param sum a checksum to compare chunks; the digest verifies the whole content
 public record Chunk(int length, long sum) {

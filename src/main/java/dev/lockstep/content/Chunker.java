@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
 /// at a time.
 final class Chunker {
     private static final int LENGTH_MIN = 1 << 17;
-    /// Beyond the minimum length, a chunk ends where these 17 bits of the hash are zero: at one place in 2^17.
+    /// Beyond the minimum length, a chunk ends where these 17 bits of the hash are zero: at one offset in 2^17.
     private static final long ENDS = -1L << (Long.SIZE - 17);
-    /// The number of bytes before a place that the hash depends on.
+    /// The number of bytes before an offset that the hash depends on.
     private static final int WINDOW_BYTES = Long.SIZE;
     /// A random number for each byte value, equal on all nodes.
     private static final long[] GEAR = new SplittableRandom(1).longs(256).toArray();

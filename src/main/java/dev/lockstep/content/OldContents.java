@@ -38,7 +38,7 @@ public final class OldContents {
     }
 
     /// Call before a staged content becomes history.
-    void wasNotPlaced(Digest digest) {
+    void markUnplaced(Digest digest) {
         unplaced.put(digest, System.nanoTime());
     }
 

@@ -149,7 +149,7 @@ public final class Reservations {
         }
 
         /// The content did not fit after all: the next attempt needs twice the room to begin.
-        void wasTooSmall(Digest content) {
+        void markTooSmall(Digest content) {
             if (underrated.size() >= UNDERRATED_MAX) {
                 underrated.clear();
             }

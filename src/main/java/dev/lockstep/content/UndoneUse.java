@@ -120,14 +120,14 @@ public final class UndoneUse {
             }
             state.unlink(copy);
             RelativePath directory = copy.parent();
-            while (directory.depth() > 1 && isRemoved(directory)) {
+            while (directory.depth() > 1 && removeIfEmpty(directory)) {
                 directory = directory.parent();
             }
             return true;
         }
     }
 
-    private boolean isRemoved(RelativePath directory) throws IOException {
+    private boolean removeIfEmpty(RelativePath directory) throws IOException {
         try {
             state.rmdir(directory);
             return true;

@@ -35,7 +35,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
                 }
             }
         }
-        return edits.isSpread(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
+        return edits.replicate(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
     }
 
     /// Asked for each file of a rewind, so it must not read the journal as [NameHistory] does.

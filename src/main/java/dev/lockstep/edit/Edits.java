@@ -203,7 +203,7 @@ public final class Edits {
     ///
     /// @param path shown to users with the progress of the transfer
     /// @return false if that failed; the staged copy is then in history
-    boolean isSpread(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
+    boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
             await(transfer.fetch(file, Optional.of(path)), deadline);
             await(transfer.makeDurable(file, Optional.of(path)), deadline);

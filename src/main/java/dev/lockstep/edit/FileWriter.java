@@ -175,7 +175,7 @@ public final class FileWriter {
             if (received == null || received.inline().isPresent()) {
                 return new Prepared.Ready(received == null ? Optional.empty() : received.inline());
             }
-            isSpread = isSpread || edits.isSpread(received.file(), path, deadline);
+            isSpread = isSpread || edits.replicate(received.file(), path, deadline);
             return isSpread ? Prepared.nothing() : new Prepared.NotInTime();
         }
 

@@ -70,13 +70,14 @@ public interface FileHandle extends Rights, AutoCloseable {
     /// Like [#hasOpenWriters], but programs that open the file for writing later wait until this handle is closed.
     ///
     /// @return false if a program has the file open for writing
-    boolean holdsOffWriters() throws FolderException;
+    boolean tryToHoldOffWriters() throws FolderException;
 
-    /// Whether [#holdsOffWriters] has got a lease. Without one, a program in another container or of another user may
+    /// Whether [#tryToHoldOffWriters] has got a lease. Without one, a program in another container or of another user
+    /// may
     /// have the file open unnoticed.
     boolean isLeased();
 
-    /// Whether a program is waiting to open the file for writing since [#holdsOffWriters].
+    /// Whether a program is waiting to open the file for writing since [#tryToHoldOffWriters].
     boolean isAwaited() throws FolderException;
 
     /// Makes the next write to these bytes through a shared mapping update the file's stamp. The kernel updates it

@@ -29,7 +29,7 @@ final class MountTable {
     }
 
     /// Whether a file system was mounted or unmounted since the last call.
-    synchronized boolean hasChanged() {
+    synchronized boolean refresh() {
         List<Mounted> now = mounted();
         boolean hasChanged = !now.equals(before);
         before = now;

@@ -66,7 +66,7 @@ public final class MountedDisks {
 
     /// Whether a disk was mounted or unmounted since the last call.
     public boolean haveChanged() {
-        return table != null && table.hasChanged();
+        return table != null && table.refresh();
     }
 
     /// The current stamp of a recorded directory.
@@ -133,7 +133,7 @@ public final class MountedDisks {
     ///
     /// @param path   of the outermost missing directory on one file system
     /// @param change from that file system to the one of the innermost existing parent directory
-    public boolean isDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
+    public boolean judgeAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
         boolean isDeletion = change.before() == change.now()
                 || isAccepted(path, change)
                 || (change.before() < DiskNumbers.MADE && root.stat(path) == null);

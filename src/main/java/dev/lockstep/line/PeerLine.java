@@ -83,7 +83,7 @@ public final class PeerLine {
     }
 
     /// Lets other peers be preferred for a while.
-    public void wasSlow() {
+    public void markSlow() {
         slowUntilNanos = clock.getAsLong() + SLOW_NANOS;
     }
 

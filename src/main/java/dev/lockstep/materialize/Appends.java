@@ -146,7 +146,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
         index.put(after.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
         observation.settle(after.inode());
-        contents.wasCopied(((Content.File) after.content()).digest());
+        contents.markCopied(((Content.File) after.content()).digest());
         return true;
     }
 

@@ -30,7 +30,7 @@ final class ReadLease implements AutoCloseable {
         file = !(content instanceof Content.File)
                 ? null
                 : isFound ? at.root().openFound(at.path()) : at.root().openRead(at.path());
-        isBusy = file != null && !isLeased(file);
+        isBusy = file != null && !tryLease(file);
     }
 
     /// The state of a file that was taken out of the folder.
@@ -66,9 +66,9 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    private static boolean isLeased(FileHandle file) throws IOException {
+    private static boolean tryLease(FileHandle file) throws IOException {
         try {
-            boolean isLeased = file.holdsOffWriters();
+            boolean isLeased = file.tryToHoldOffWriters();
             if (!isLeased) {
                 exposeMappedWrites(file);
             }

@@ -55,7 +55,7 @@ record Agreement(
         CatalogDriver driver = new CatalogDriver(catalog, run.lastRun().syncedIndex(), passed, run.life()::fail);
         RatisConsensus consensus = run.life().add(RatisConsensus.start(ratisConfig(run, endpoint), port, driver));
         if (consensus.isOlder()) {
-            run.lastRun().wasRestored();
+            run.lastRun().markRestored();
         }
         Members members = new Members(
                 self, consensus, catalog, endpoint.addresses(), run.config().state(), InstantSource.system());

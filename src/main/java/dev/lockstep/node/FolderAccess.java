@@ -270,11 +270,11 @@ public final class FolderAccess implements AutoCloseable {
             }
             boolean isSame = live.equals(then.map(HistoryRecord::entry));
             return isSame
-                    ? mayRead(old.get())
+                    ? refusalToRead(old.get())
                     : users.isOwner(user, old.get()) ? Optional.empty() : refused(whole, old.get());
         }
 
-        private Optional<String> mayRead(Attributes old) {
+        private Optional<String> refusalToRead(Attributes old) {
             return users.may(user, LocalUsers.READ, old) ? Optional.empty() : refused(whole, old);
         }
 

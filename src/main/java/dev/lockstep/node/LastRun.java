@@ -104,7 +104,7 @@ public final class LastRun {
 
     /// Called if the state directory was restored from a backup: every write since its last sync point must be
     /// checked.
-    void wasRestored() throws IOException {
+    void markRestored() throws IOException {
         record = record.doubted();
         record.write(files, home.state());
         long beforeNanos = latestNanos(clock, lastNanos);

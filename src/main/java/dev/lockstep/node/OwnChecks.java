@@ -144,7 +144,7 @@ final class OwnChecks implements AutoCloseable {
         }
 
         @Override
-        public boolean isRight(Digest digest, LongConsumer pace) throws IOException {
+        public boolean verify(Digest digest, LongConsumer pace) throws IOException {
             try (FileHandle file = contents.old().open(digest)) {
                 if (file == null) {
                     return true;

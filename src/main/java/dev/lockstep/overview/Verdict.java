@@ -398,7 +398,7 @@ public record Verdict(
                     (voters - 1) + " servers and a witness"
                             + (facts.isSameEverywhere() ? " are in step." : sameness(facts)),
                     MemberCondition.entries(facts.entries()) + ", " + Words.bytes(facts.fileBytes()) + ". "
-                            + mayFail(facts, " of them"));
+                            + spareSentence(facts, " of them"));
         }
         String all = voters == 1 ? facts.node() : voters == 2 ? "Both nodes" : "All " + voters + " nodes";
         if (facts.entries() == 0 && facts.isSameEverywhere()) {
@@ -435,10 +435,13 @@ public record Verdict(
         }
         int spare = facts.spare();
         return new Finding(
-                "well", Severity.OK, all + sameness(facts), size + mayFail(facts, spare == 1 ? " node" : " nodes"));
+                "well",
+                Severity.OK,
+                all + sameness(facts),
+                size + spareSentence(facts, spare == 1 ? " node" : " nodes"));
     }
 
-    private static String mayFail(ClusterFacts facts, String nodes) {
+    private static String spareSentence(ClusterFacts facts, String nodes) {
         return facts.areAllHeld()
                 ? "Any " + Words.number(facts.spare()) + nodes + " may fail without a change being held up."
                 : "The servers are checking that a majority holds every version.";

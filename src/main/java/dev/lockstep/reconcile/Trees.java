@@ -38,7 +38,7 @@ record Trees(
                 .orElse(null);
     }
 
-    /// The entry's place on this disk; null while its directory is missing.
+    /// The entry's name on this disk; null while its directory is missing.
     @Nullable
     DiskName target(Entry entry) {
         if (entry.parent().equals(EntryId.ROOT)) {

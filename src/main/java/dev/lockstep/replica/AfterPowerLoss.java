@@ -85,7 +85,7 @@ final class AfterPowerLoss {
     /// Finds the revisions of damaged files in the background: comparing a large file with many takes minutes.
     ///
     /// @return whether [#settle] has to wait for them
-    boolean isReading(DirtySet dirty, Background background) {
+    boolean readInBackground(DirtySet dirty, Background background) {
         Map<Item, RelativePath> unread = new HashMap<>();
         for (Inode inode : isReading ? Set.<Inode>of() : dirty.files()) {
             Item item = observation.item(inode);

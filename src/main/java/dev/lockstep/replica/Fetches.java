@@ -39,7 +39,7 @@ final class Fetches {
 
     private final ContentStore contents;
     private final PeerContents peers;
-    private final StepRetries attempts;
+    private final StepRetries retries;
     private final Background background;
 
     private final Map<Content.File, Wanted> waiting = new HashMap<>();
@@ -54,15 +54,15 @@ final class Fetches {
     /// @param subjects of [StepRetries]
     private record Wanted(RelativePath path, Set<Object> subjects) {}
 
-    Fetches(ContentStore contents, PeerContents peers, StepRetries attempts, Background background) {
+    Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
         this.contents = contents;
         this.peers = peers;
-        this.attempts = attempts;
+        this.retries = retries;
         this.background = background;
     }
 
     /// Whether the content is being fetched. If it is, the subject is tried again afterwards.
-    boolean isAwaited(Content.File content, Object subject) {
+    boolean joinFetch(Content.File content, Object subject) {
         Wanted wanted = waiting.get(content);
         if (wanted != null) {
             wanted.subjects().add(subject);
@@ -97,11 +97,11 @@ final class Fetches {
         background.run(making, refused -> {
             copying.remove(subject);
             if (refused.isPresent()) {
-                attempts.failed(subject);
-                attempts.explain(subject, path, String.valueOf(refused.get().getMessage()));
+                retries.failed(subject);
+                retries.explain(subject, path, String.valueOf(refused.get().getMessage()));
             } else {
                 copy.made();
-                attempts.retryNow(subject);
+                retries.retryNow(subject);
             }
         });
     }
@@ -109,7 +109,7 @@ final class Fetches {
     /// Does nothing if it [#isFull].
     void fetch(Content.File content, RelativePath path, Object subject) {
         boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
-        if (!isAwaited(content, subject) && !isFull()) {
+        if (!joinFetch(content, subject) && !isFull()) {
             waiting.put(content, new Wanted(path, new HashSet<>(Set.of(subject))));
             (isSmall ? small : alone).add(content);
             smallBytes += isSmall ? content.sizeBytes() : 0;
@@ -137,7 +137,7 @@ final class Fetches {
         while (aloneUnderWay < ALONE_MAX && !alone.isEmpty()) {
             Content.File content = alone.removeFirst();
             Wanted wanted = Objects.requireNonNull(waiting.get(content));
-            if (wanted.subjects().stream().noneMatch(attempts::isWaiting)) {
+            if (wanted.subjects().stream().noneMatch(retries::isWaiting)) {
                 waiting.remove(content);
                 continue;
             }
@@ -147,7 +147,7 @@ final class Fetches {
                         aloneUnderWay--;
                         reason(content, failure)
                                 .ifPresent(why ->
-                                        wanted.subjects().forEach(one -> attempts.explain(one, wanted.path(), why)));
+                                        wanted.subjects().forEach(one -> retries.explain(one, wanted.path(), why)));
                         ended(content, failure == null);
                         start(handledIndex);
                     }));
@@ -177,11 +177,11 @@ final class Fetches {
 
     private void ended(Content.File content, boolean isThere) {
         Set<Object> subjects = Objects.requireNonNull(waiting.remove(content)).subjects();
-        boolean isNeeded = subjects.stream().anyMatch(attempts::isWaiting);
+        boolean isNeeded = subjects.stream().anyMatch(retries::isWaiting);
         if (!isThere) {
-            subjects.forEach(attempts::notFetched);
+            subjects.forEach(retries::notFetched);
         } else if (isNeeded) {
-            subjects.forEach(attempts::retryNow);
+            subjects.forEach(retries::retryNow);
         } else {
             try {
                 contents.stagedToHistory(content.digest());

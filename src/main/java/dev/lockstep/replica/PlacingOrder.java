@@ -95,7 +95,7 @@ final class PlacingOrder {
         }
 
         /// Whether the entry has to wait for an earlier one.
-        boolean holds(Entry entry, DiskName diskName, boolean isNew) {
+        boolean holdBack(Entry entry, DiskName diskName, boolean isNew) {
             while (!ofOtherBatches.isEmpty()
                     && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
                 precede(ofOtherBatches.removeFirst());

@@ -114,7 +114,7 @@ final class Recovery implements TurnTaker {
     /// @return false while contents are being read for that: nothing may be planned yet
     boolean markDamaged(long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
-        if (loss.isReading(dirty, background)) {
+        if (loss.readInBackground(dirty, background)) {
             return false;
         }
         loss.settle(dirty);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Failed steps, each with the time of its next attempt: after a growing delay, or as soon as the cause is gone.
-/// A step is identified by its entry or inode. Owned by the control loop.
+/// Retries failed steps with backoff: each after a growing delay, or as soon as the cause is gone. A step is
+/// identified by its entry or inode. Owned by the control loop.
 final class StepRetries {
     private static final long FIRST_NANOS = 2_000_000;
     private static final int DOUBLINGS_MAX = 10;

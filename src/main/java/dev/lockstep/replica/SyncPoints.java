@@ -24,10 +24,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sync points: log indexes up to which this node no longer needs the log. Every content that came with a commit
-/// up to there is in the folder, staged or in the history, and one sync of the file systems has made them, the
-/// folder index and the catalog durable. The log is truncated only up to a sync point. Owned by the control loop;
-/// a worker writes and syncs.
+/// Checkpoints of the folder, called sync points: log indexes up to which this node no longer needs the log. Every
+/// content that came with a commit up to there is in the folder, staged or in the history, and one sync of the file
+/// systems has made them, the folder index and the catalog durable. The log is truncated only up to a sync point.
+/// Owned by the control loop; a worker writes and syncs.
 final class SyncPoints implements TurnTaker {
     /// Interval of sync points while anything depends on the log.
     private static final long EVERY_NANOS = 5_000_000_000L;

@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains old contents in the background: runs the [Pruner] and [Redundancy] in turn. One thread runs the rounds.
+/// Maintains old contents in the background: runs the [Pruner] and the anti-entropy of [Redundancy] in turn. One
+/// thread runs the rounds.
 public final class HistoryKeeper {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /// The pause while more work waits, as after a start: a long history must not take minutes.

@@ -271,7 +271,7 @@ final class Pruner implements Room.Maker {
     /// @return is asked about each of the contents just before it would be copied
     Predicate<Content.File> welcome(List<Content.File> contents) {
         Map<Digest, Long> worth = new HashMap<>();
-        return content -> isWelcome(content, () -> {
+        return content -> admit(content, () -> {
             if (worth.isEmpty()) {
                 worth.putAll(worth(contents.stream().map(Content.File::digest).toList()));
             }
@@ -279,7 +279,7 @@ final class Pruner implements Room.Maker {
         });
     }
 
-    private synchronized boolean isWelcome(Content.File content, LongSupplier worth) {
+    private synchronized boolean admit(Content.File content, LongSupplier worth) {
         Use with = last.use().with(OldContent.diskBytes(content.sizeBytes()));
         boolean isWelcome = with.isFarWithin(last.bounds())
                 || (content.sizeBytes() < last.bounds().bytesMax() && worth.getAsLong() > last.leastWorth());

@@ -49,7 +49,7 @@ final class RewindSelection {
         long[] selected = new long[64];
         int size = 0;
         for (long id : past.changed()) {
-            if (isSelected(new EntryId(id), needed)) {
+            if (select(new EntryId(id), needed)) {
                 selected = size == selected.length ? Arrays.copyOf(selected, size * 2) : selected;
                 selected[size++] = id;
             }
@@ -63,7 +63,7 @@ final class RewindSelection {
         return Arrays.copyOf(selected, size);
     }
 
-    private boolean isSelected(EntryId id, Needed needed) throws IOException {
+    private boolean select(EntryId id, Needed needed) throws IOException {
         Entry earlier = then.entry(id);
         Entry seen = planned.entry(id);
         if (past.changedAt(id) > wish.now().orElse(Long.MAX_VALUE)) {

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Paths that may differ from the folder index, and when to compare them. Times are nanoseconds of a monotonic
-/// clock. Owned by the control loop.
+/// Debounces hints: the paths that may differ from the folder index, and when to compare them. Times are nanoseconds
+/// of a monotonic clock. Owned by the control loop.
 ///
 /// Every path keeps the sequence number of its first hint; barriers wait for these numbers.
 public final class DirtyPaths {

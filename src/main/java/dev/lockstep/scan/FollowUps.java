@@ -34,7 +34,7 @@ final class FollowUps {
         switch (result) {
             case ScanResult.Grown(Inode inode, boolean isBehind) -> {
                 listings.unreadable().clear(path);
-                growing.wasRead(path, inode, large == null ? 0 : large.tookNanos(), nowNanos);
+                growing.onRead(path, inode, large == null ? 0 : large.tookNanos(), nowNanos);
                 if (isBehind) {
                     dirty.later(
                             path,

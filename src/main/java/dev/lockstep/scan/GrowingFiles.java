@@ -35,12 +35,12 @@ final class GrowingFiles {
         this.observation = observation;
     }
 
-    void wasRead(RelativePath path, Inode inode, long tookNanos, long nowNanos) {
+    void onRead(RelativePath path, Inode inode, long tookNanos, long nowNanos) {
         put(path, new Rest(inode, nowNanos + Math.min(REST * tookNanos, REST_NANOS_MAX), false));
     }
 
     /// Further appends do not prolong the rest.
-    void wasAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
+    void onAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null || !rest.isAppended()) {
             put(

@@ -78,7 +78,7 @@ final class MissingFiles {
 
     /// Updates the reason of the halt.
     void folderGone() {
-        boolean _ = guard.mayDelete();
+        boolean _ = guard.checkForDeletion();
     }
 
     void folderScanBegins() {
@@ -103,7 +103,7 @@ final class MissingFiles {
     /// a scan, which may be ahead of the events of a large deletion.
     void step() {
         boolean isScanned = isFolderScanned && !walk.isUnderWay();
-        if (!isAwaiting && (observation.hasMissed() || isScanned)) {
+        if (!isAwaiting && (observation.takeMissed() || isScanned)) {
             isAwaiting = true;
             drain.accept(() -> eventsArrived(isScanned));
         }

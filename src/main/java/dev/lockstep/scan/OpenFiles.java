@@ -69,7 +69,7 @@ final class OpenFiles {
             return false;
         }
         try (FileHandle file = root.openRead(path)) {
-            if (!file.holdsOffWriters() || !file.stamp().isUnchangedSince(seen)) {
+            if (!file.tryToHoldOffWriters() || !file.stamp().isUnchangedSince(seen)) {
                 return true;
             }
             if (file.isLeased()) {

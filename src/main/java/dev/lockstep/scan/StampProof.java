@@ -6,7 +6,7 @@ import dev.lockstep.scan.FolderScanner.Cause;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// Decides whether an unchanged stamp means unchanged bytes. Thread-safe.
+/// Decides whether an unchanged stamp means unchanged bytes: the problem that Git calls "racily clean". Thread-safe.
 public final class StampProof {
     private final long tickNanos;
     private final InstantSource wallClock;

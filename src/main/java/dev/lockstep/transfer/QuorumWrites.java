@@ -208,7 +208,7 @@ final class QuorumWrites {
                     failing.add(voter);
                     answered.add(voter);
                     if (lines.to(voter).isFar()) {
-                        lines.to(voter).wasSlow();
+                        lines.to(voter).markSlow();
                     }
                     majority.answered(
                             false,

@@ -132,7 +132,7 @@ record SourceChoice(
                     return Optional.of(peers.get(i));
                 }
             } catch (IOException silent) {
-                line.wasSlow();
+                line.markSlow();
             }
         }
         return Optional.empty();

@@ -122,8 +122,9 @@ public final class Barrier {
         @Override
         public List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline)
                 throws InterruptedException {
-            boolean isPassed = isDone(watcher.drain().copy(), deadline)
-                    && isDone(replica.barrier(top, rescan || !watcher.state().isOk()), deadline);
+            boolean isPassed = awaitOrCancel(watcher.drain().copy(), deadline)
+                    && awaitOrCancel(
+                            replica.barrier(top, rescan || !watcher.state().isOk()), deadline);
             List<String> lines =
                     lines("committed", (isPassed ? replica.skipped(top) : replica.uncommitted(top)).join());
             return isPassed || !lines.isEmpty() ? lines : List.of(self + " is still scanning its folder");
@@ -136,14 +137,14 @@ public final class Barrier {
 
         @Override
         public List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException {
-            if (isDone(replica.arrived(top, logIndex), deadline)) {
+            if (awaitOrCancel(replica.arrived(top, logIndex), deadline)) {
                 return List.of();
             }
             List<String> lines = lines("placed", replica.unplaced(top, logIndex).join());
             return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
         }
 
-        private static boolean isDone(CompletableFuture<Void> step, long deadline) throws InterruptedException {
+        private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
             try {
                 PeerCalls.await(step, left(deadline));
                 return true;

@@ -13,5 +13,5 @@ public interface OldContentCheck {
     ///
     /// @param pace receives the number of bytes after each read
     /// @return whether it is undamaged or gone
-    boolean isRight(Digest digest, LongConsumer pace) throws IOException;
+    boolean verify(Digest digest, LongConsumer pace) throws IOException;
 }

@@ -190,7 +190,7 @@ public final class SelfCheck {
             reading.scrub().check(file, buffer);
             name = name(file);
         } else if (content != null) {
-            repaired.addAndGet(reading.old().isRight(content, reading.pace()) ? 0 : 1);
+            repaired.addAndGet(reading.old().verify(content, reading.pace()) ? 0 : 1);
             name = content.toString();
         } else {
             end();

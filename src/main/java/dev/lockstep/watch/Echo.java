@@ -46,7 +46,7 @@ public final class Echo {
     /// Must be asked about each event at a path of the folder, in order.
     ///
     /// @param rename as in [#left], if a file was renamed to the path
-    public boolean is(RelativePath path, OptionalInt rename, boolean isClose) {
+    public boolean recognize(RelativePath path, OptionalInt rename, boolean isClose) {
         if (rename.isPresent() && rename.equals(cookie)) {
             cookie = OptionalInt.empty();
             placed = path;

@@ -73,10 +73,10 @@ final class ReceiverTest {
     /// The thread that gave a content its name may not have synced the directory yet.
     @Test
     void stagedContentIsDurableOnlyAfterASync() throws IOException {
-        assertThat(store.hasStagedDurably(CONTENT.digest())).isFalse();
+        assertThat(store.syncIfStaged(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();
-        assertThat(store.hasStagedDurably(CONTENT.digest())).isTrue();
+        assertThat(store.syncIfStaged(CONTENT.digest())).isTrue();
         assertThat(calls).containsSubsequence("datasync", "fsyncDirectory");
     }
 

@@ -46,7 +46,7 @@ final class PeerLinesTest {
 
     @Test
     void slowPeerComesLastForAWhile() {
-        lines.to(A).wasSlow();
+        lines.to(A).markSlow();
         assertThat(lines.bestSourceFirst(List.of(A, B))).containsExactly(B, A);
 
         nowNanos += Duration.ofMinutes(1).toNanos();

@@ -226,7 +226,7 @@ final class ReplacedFilesTest {
                                 FileHandle.class.getClassLoader(),
                                 new Class<?>[] {FileHandle.class},
                                 (_, method, given) -> {
-                                    if (method.getName().equals("holdsOffWriters")) {
+                                    if (method.getName().equals("tryToHoldOffWriters")) {
                                         leased.add(real.location()
                                                 .resolve(file.path().toString()));
                                     }

@@ -165,7 +165,7 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
-    public boolean holdsOffWriters() throws FolderException {
+    public boolean tryToHoldOffWriters() throws FolderException {
         opened = dentry.inode.opened;
         return !hasOpenWriters();
     }

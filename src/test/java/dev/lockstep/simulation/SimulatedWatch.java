@@ -77,7 +77,7 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     @Override
     public void dirty(Inode directory, Name name, Cause cause) {
         RelativePath path = path(directory, name);
-        if (path != null && !echo.is(path, OptionalInt.empty(), cause == Cause.CLOSED)) {
+        if (path != null && !echo.recognize(path, OptionalInt.empty(), cause == Cause.CLOSED)) {
             tell(new Hint.Dirty(path, cause));
         }
     }
@@ -97,8 +97,8 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
         if (from == staged) {
             echo.left(oldName, ++renames);
         }
-        boolean _ = source != null && echo.is(source, OptionalInt.empty(), false);
-        if (target != null && echo.is(target, OptionalInt.of(from == staged ? renames : 0), false)) {
+        boolean _ = source != null && echo.recognize(source, OptionalInt.empty(), false);
+        if (target != null && echo.recognize(target, OptionalInt.of(from == staged ? renames : 0), false)) {
             return;
         }
         if (to == staged && echo.isRemoval(newName)) {

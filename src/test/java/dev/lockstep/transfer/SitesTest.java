@@ -112,9 +112,7 @@ final class SitesTest {
                 .toList();
         assertThat(fetches).allSatisfy(fetch -> assertThat(fetch).succeedsWithin(Duration.ofSeconds(30)));
         for (String node : names) {
-            assertThat(side(node).store.hasStagedDurably(content.digest()))
-                    .as(node)
-                    .isTrue();
+            assertThat(side(node).store.syncIfStaged(content.digest())).as(node).isTrue();
         }
     }
 
@@ -158,7 +156,7 @@ final class SitesTest {
 
         Content.File content = saveAndSpread("office1");
 
-        assertThat(side("office1").store.hasStagedDurably(content.digest())).isTrue();
+        assertThat(side("office1").store.syncIfStaged(content.digest())).isTrue();
     }
 
     @ParameterizedTest

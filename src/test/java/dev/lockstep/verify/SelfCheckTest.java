@@ -100,7 +100,7 @@ final class SelfCheckTest {
             }
 
             @Override
-            public boolean isRight(Digest digest, LongConsumer reading) {
+            public boolean verify(Digest digest, LongConsumer reading) {
                 return oldRead.add(digest);
             }
         };

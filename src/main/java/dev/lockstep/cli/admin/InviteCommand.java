@@ -16,6 +16,6 @@ public final class InviteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return api.order("/v1/members/invite", new RequestBodies.Empty(), Duration.ofSeconds(60), "");
+        return api.submit("/v1/members/invite", new RequestBodies.Empty(), Duration.ofSeconds(60), "");
     }
 }

@@ -100,7 +100,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            return api.order(
+            return api.submit(
                     "/v1/members/replace",
                     new RequestBodies.Dismiss(node, isForced),
                     CHANGE_TIMEOUT,
@@ -126,7 +126,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            return api.order(
+            return api.submit(
                     "/v1/members/address",
                     new RequestBodies.Readdress(node, address),
                     CHANGE_TIMEOUT,

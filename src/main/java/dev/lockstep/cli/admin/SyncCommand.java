@@ -126,8 +126,8 @@ public final class SyncCommand implements Callable<Integer> {
     }
 
     private int commit(ApiClient client) throws IOException {
-        RequestBodies.Sync order = new RequestBodies.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
-        ApiClient.Answer response = client.post("/v1/sync", order, Duration.ofSeconds(2L * timeoutSeconds));
+        RequestBodies.Sync asked = new RequestBodies.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
+        ApiClient.Answer response = client.post("/v1/sync", asked, Duration.ofSeconds(2L * timeoutSeconds));
         SyncReport report = response.as(SyncReport.class);
         if (isJson) {
             System.out.println(response.text());

@@ -32,13 +32,13 @@ public final class TransferLeaderCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         if (isUnpinned) {
-            return api.order(
+            return api.submit(
                     "/v1/leader/unpin",
                     new RequestBodies.Empty(),
                     Duration.ofSeconds(40),
                     "the cluster chooses its leader");
         }
-        return api.order(
+        return api.submit(
                 isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",
                 new RequestBodies.Lead(node),
                 Duration.ofSeconds(40),

@@ -48,8 +48,8 @@ public final class VerifyCommand implements Callable<Integer> {
     /// Repeats the request until all nodes have read all contents.
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
         for (boolean isContinued = false; ; isContinued = true) {
-            RequestBodies.Verify order = new RequestBodies.Verify(true, isContinued, STEP.toMillis());
-            ApiClient.Answer response = client.post("/v1/verify", order, Duration.ofMinutes(2));
+            RequestBodies.Verify asked = new RequestBodies.Verify(true, isContinued, STEP.toMillis());
+            ApiClient.Answer response = client.post("/v1/verify", asked, Duration.ofMinutes(2));
             if (response.statusCode() != HttpURLConnection.HTTP_ACCEPTED) {
                 return response;
             }

@@ -344,9 +344,9 @@ public final class ApiClient {
         }
     }
 
-    /// @param order one of [RequestBodies]
-    public Answer post(String path, Record order, Duration timeout) throws IOException {
-        return post(path, order, timeout, null);
+    /// @param asked one of [RequestBodies]
+    public Answer post(String path, Record asked, Duration timeout) throws IOException {
+        return post(path, asked, timeout, null);
     }
 
     /// Waits until the changes so far are in the folder of every server that answers.
@@ -371,8 +371,8 @@ public final class ApiClient {
     }
 
     /// Sends a POST request whose response is read while it arrives.
-    InputStream openPost(String path, Record order) throws IOException {
-        return content(send("POST", path, JSON, RecordJson.write(order), OPEN_TIMEOUT));
+    InputStream openPost(String path, Record asked) throws IOException {
+        return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
     }
 
     /// @param ifMatch required current revision, null for any
@@ -380,10 +380,10 @@ public final class ApiClient {
         return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);
     }
 
-    private Answer post(String path, Record order, Duration timeout, @Nullable String ifMatch) throws IOException {
+    private Answer post(String path, Record asked, Duration timeout, @Nullable String ifMatch) throws IOException {
         String fields = JSON + (ifMatch == null ? "" : "If-Match: \"" + ifMatch + "\"\r\n");
         try (ProgressLine _ = new ProgressLine(this::work)) {
-            return whole(send("POST", path, fields, RecordJson.write(order), timeout.plusSeconds(10)));
+            return whole(send("POST", path, fields, RecordJson.write(asked), timeout.plusSeconds(10)));
         }
     }
 

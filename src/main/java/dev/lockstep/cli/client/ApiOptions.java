@@ -205,11 +205,11 @@ public final class ApiOptions {
     }
 
     /// Sends a POST request and prints the result by [#print].
-    public int order(String path, Record order, Duration timeout, String done) throws InterruptedException {
-        return run(client -> print(client.post(path, order, timeout), done));
+    public int submit(String path, Record asked, Duration timeout, String done) throws InterruptedException {
+        return run(client -> print(client.post(path, asked, timeout), done));
     }
 
-    /// Prints the result of an order: the command for another server that the node returns, or else `done`.
+    /// Prints the result of an action: the command for another server that the node returns, or else `done`.
     public static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
             Responses.Done result = answer.as(Responses.Done.class);

@@ -168,8 +168,8 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public void rewind(String path, long to, long now) throws IOException {
-        RequestBodies.Revert order = new RequestBodies.Revert(Long.toString(to), "", true, false, now);
-        try (InputStream lines = client().openPost(uri("rewind", path), order)) {
+        RequestBodies.Revert asked = new RequestBodies.Revert(Long.toString(to), "", true, false, now);
+        try (InputStream lines = client().openPost(uri("rewind", path), asked)) {
             Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
             if (result.undo() == null) {
                 throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Whether the node of one folder is to run. A file beside the folder's configuration has the last order, so it
+/// Whether the node of one folder is to run. A file beside the folder's configuration has the last setting, so it
 /// outlasts a reboot and a missing disk. `lockstep folders` writes it, and [NodeGroup] follows it.
 ///
 /// @param config the folder's configuration file
@@ -26,8 +26,8 @@ public record FolderSwitch(Path config) {
         return config.resolveSibling(config.getFileName() + ".switch");
     }
 
-    /// The last order; empty if there was none. No two orders to start are equal.
-    public String order() {
+    /// The last setting; empty if there was none. No two settings to start are equal.
+    public String setting() {
         try {
             return Files.readString(file()).strip();
         } catch (IOException none) {
@@ -35,21 +35,21 @@ public record FolderSwitch(Path config) {
         }
     }
 
-    public static boolean isOff(String order) {
-        return order.startsWith(OFF);
+    public static boolean isOff(String setting) {
+        return setting.startsWith(OFF);
     }
 
-    public static boolean isStart(String order) {
-        return order.startsWith(ON);
+    public static boolean isStart(String setting) {
+        return setting.startsWith(ON);
     }
 
     public boolean isOff() {
-        return isOff(order());
+        return isOff(setting());
     }
 
     /// Whether the node was the only member of its cluster when it was stopped.
     public boolean wasAlone() {
-        return order().equals(OFF_ALONE);
+        return setting().equals(OFF_ALONE);
     }
 
     public void turnOn() throws IOException {
@@ -82,11 +82,11 @@ public record FolderSwitch(Path config) {
         Files.deleteIfExists(file());
     }
 
-    private void write(String order) throws IOException {
+    private void write(String setting) throws IOException {
         Path staged = file().resolveSibling(file().getFileName() + ".new");
         DurableFiles files = new DurableFiles();
         // The service has a user of its own.
-        files.stage(staged, Bytes.utf8(order + "\n"), "rw-r--r--");
+        files.stage(staged, Bytes.utf8(setting + "\n"), "rw-r--r--");
         files.place(staged, file());
     }
 

@@ -25,7 +25,7 @@ public final class InstalledService {
     public static final String LIMITS =
             "choose another folder, or allow it: systemctl edit lockstep, with the two lines [Service] and ReadWritePaths=FOLDER";
     /// The settings that decide where the service can write.
-    private static final String PLACE = "User,Group,AmbientCapabilities,CapabilityBoundingSet,NoNewPrivileges,"
+    private static final String SANDBOX = "User,Group,AmbientCapabilities,CapabilityBoundingSet,NoNewPrivileges,"
             + "SecureBits,ProtectSystem,ProtectHome,ReadWritePaths,ReadOnlyPaths,InaccessiblePaths,PrivateTmp";
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
@@ -98,7 +98,7 @@ public final class InstalledService {
         }
         List<String> command = new ArrayList<>(List.of("systemd-run", "--quiet", "--wait", "--pipe", "--collect"));
         try {
-            run("systemctl", "show", "--property=" + PLACE, UNIT).lines().forEach(line -> command.add("-p" + line));
+            run("systemctl", "show", "--property=" + SANDBOX, UNIT).lines().forEach(line -> command.add("-p" + line));
             String file = directory.resolve(FolderTrial.FILE).toString();
             command.addAll(List.of("sh", "-c", "touch \"$1\" && rm \"$1\" || exit " + REFUSED, "sh", file));
             Process trial =

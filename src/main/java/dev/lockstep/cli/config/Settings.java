@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a node as text. Errors name the place of the setting, the mistake and a correct example.
+/// The settings of a node as text. Errors name the source of the setting, the mistake and a correct example.
 final class Settings {
     private final Map<String, Setting> written = new LinkedHashMap<>();
 

@@ -142,9 +142,9 @@ public final class ConflictsCommand implements Callable<Integer> {
         }
 
         private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
-            RequestBodies.Decide order =
+            RequestBodies.Decide asked =
                     new RequestBodies.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
-            ApiClient.Answer answer = client.post("/v1/conflicts/settle", order, TIMEOUT);
+            ApiClient.Answer answer = client.post("/v1/conflicts/settle", asked, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()
                     : Optional.of(

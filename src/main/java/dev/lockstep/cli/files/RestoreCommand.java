@@ -85,8 +85,8 @@ public final class RestoreCommand implements Callable<Integer> {
     ///
     /// @param refusal the response for a file
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
-        RewindRequest order = new RewindRequest(client, uri, "deletion", "", false);
-        ApiClient.Answer planned = order.plan();
+        RewindRequest request = new RewindRequest(client, uri, "deletion", "", false);
+        ApiClient.Answer planned = request.plan();
         if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Responses.Preview.class))) {
             return ApiOptions.refused(refusal);
         }
@@ -94,6 +94,6 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!isJson) {
             System.out.println(new RewindText(path, null).of(plan));
         }
-        return order.make(plan, path, isJson);
+        return request.make(plan, path, isJson);
     }
 }

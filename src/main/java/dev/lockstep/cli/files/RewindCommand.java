@@ -74,10 +74,10 @@ public final class RewindCommand implements Callable<Integer> {
         return api.run(client -> {
             path = volume.resolve(path, client);
             String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            RewindRequest order =
+            RewindRequest request =
                     new RewindRequest(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
             client.requireKnown(node);
-            ApiClient.Answer answer = order.plan();
+            ApiClient.Answer answer = request.plan();
             Responses.Preview plan = answer.as(Responses.Preview.class);
             boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
             if (!isJson || !isToDo) {
@@ -86,7 +86,7 @@ public final class RewindCommand implements Callable<Integer> {
             if (isToDo && !isAgreed && !isYes(terminal.orElseThrow().readLine("Go on? [y/N] "))) {
                 return ExitCode.FAILED;
             }
-            return isToDo ? order.make(plan, path, isJson) : ExitCode.OK;
+            return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;
         });
     }
 

@@ -113,7 +113,7 @@ public record Hook(
                     folder(table.get("folder")),
                     paths,
                     run,
-                    isAtStart(table.get("at-start"), warn),
+                    parseAtStart(table.get("at-start"), warn),
                     timeout(table.get("timeout"), warn));
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(where + malformed.getMessage());
@@ -140,7 +140,7 @@ public record Hook(
         }
     }
 
-    private static boolean isAtStart(@Nullable Object value, Consumer<String> warn) {
+    private static boolean parseAtStart(@Nullable Object value, Consumer<String> warn) {
         if (value == null || value instanceof Boolean) {
             return Boolean.TRUE.equals(value);
         }

@@ -76,7 +76,7 @@ final class PlaceNode {
         if (missing.size() > NAMED_MAX) {
             System.err.println("  and " + (missing.size() - NAMED_MAX) + " more");
         }
-        if (!isAgreed && !Consent.isGiven("Delete them?")) {
+        if (!isAgreed && !Consent.ask("Delete them?")) {
             throw new IOException("nothing was deleted; to keep them, copy them into " + place.directory()
                     + " with their owners, from the former directory or another server, and repeat this command");
         }

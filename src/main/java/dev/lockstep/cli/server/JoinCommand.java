@@ -183,7 +183,7 @@ public final class JoinCommand implements Callable<Integer> {
             Thread undo = new Thread(joining::undo);
             Runtime.getRuntime().addShutdownHook(undo);
             try (Joining.Invited invited = joining.ask(asked, invitation)) {
-                boolean isRight = isRight(invited.plan(JoinCommand::tellCompared), config);
+                boolean isRight = confirm(invited.plan(JoinCommand::tellCompared), config);
                 Runtime.getRuntime().removeShutdownHook(undo);
                 return isRight ? Optional.of(new Admitted(joining.store(), enter(invited, config))) : Optional.empty();
             }
@@ -230,7 +230,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    private boolean isRight(JoinPlan plan, NodeConfig config) {
+    private boolean confirm(JoinPlan plan, NodeConfig config) {
         if (isWitness) {
             LogFormat.tell(
                     plan.isEmptyFolder()
@@ -277,7 +277,7 @@ public final class JoinCommand implements Callable<Integer> {
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
             System.err.println("If this folder is an older copy, add --theirs; if it is the newer one, --ours.");
         }
-        return isAgreed || Consent.isGiven("Join?");
+        return isAgreed || Consent.ask("Join?");
     }
 
     /// Prints the progress until this node is a voter, or a reader that has everything.

@@ -33,8 +33,8 @@ final class NodeGroup {
     private final NodeOptions first;
     private final FolderBoard board = new FolderBoard(this::listed, System::nanoTime);
     private final Semaphore ended = new Semaphore(0);
-    /// The last order for each configuration file. Only the supervising thread uses it.
-    private final Map<Path, String> orders = new HashMap<>();
+    /// The last setting for each configuration file. Only the supervising thread uses it.
+    private final Map<Path, String> switched = new HashMap<>();
 
     private final Map<Path, Runner> runners = new ConcurrentHashMap<>();
     private volatile boolean isEnding;
@@ -62,20 +62,20 @@ final class NodeGroup {
         return code;
     }
 
-    /// A file that appears later waits for an order, because `init` or `join` may still be at work on it.
+    /// A file that appears later waits for a setting, because `init` or `join` may still be at work on it.
     private void follow(Path file, boolean isAtStart) {
-        String order = new FolderSwitch(file).order();
+        String setting = new FolderSwitch(file).setting();
         Runner runner = runners.get(file);
-        if (order.equals(orders.get(file)) || (runner != null && runner.isStopped && !runner.hasEnded)) {
+        if (setting.equals(switched.get(file)) || (runner != null && runner.isStopped && !runner.hasEnded)) {
             return;
         }
-        orders.put(file, order);
-        if (FolderSwitch.isOff(order)) {
+        switched.put(file, setting);
+        if (FolderSwitch.isOff(setting)) {
             LogFormat.tell(Folders.name(file) + " is not replicated: " + new FolderSwitch(file).wayOut());
             if (runner != null) {
                 runner.stop();
             }
-        } else if ((isAtStart || FolderSwitch.isStart(order)) && (runner == null || runner.hasEnded)) {
+        } else if ((isAtStart || FolderSwitch.isStart(setting)) && (runner == null || runner.hasEnded)) {
             Runner next = new Runner(file);
             runners.put(file, next);
             next.thread.start();

@@ -34,7 +34,7 @@ public final class RenewKeyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return api.run(client -> {
-            String store = order(client);
+            String store = begin(client);
             long beganNanos = System.nanoTime();
             while (!hasJoined(client, store)) {
                 if (Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= timeoutSeconds) {
@@ -51,7 +51,7 @@ public final class RenewKeyCommand implements Callable<Integer> {
     }
 
     /// @return the id of the new store
-    private static String order(ApiClient client) throws IOException {
+    private static String begin(ApiClient client) throws IOException {
         try {
             return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
                     .as(Responses.Renewal.class)

@@ -9,7 +9,7 @@ public final class Consent {
     private Consent() {}
 
     /// False without a terminal.
-    public static boolean isGiven(String question) {
+    public static boolean ask(String question) {
         // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {

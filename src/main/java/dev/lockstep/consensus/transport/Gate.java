@@ -193,7 +193,7 @@ public final class Gate implements ServerInterceptor {
         if (!why.endsWith(PeerCalls.NO_MEMBER)) {
             return refused(who, why);
         }
-        if (isWarningDue(who, why)) {
+        if (claimWarning(who, why)) {
             NEWCOMERS.execute(() -> {
                 if (!isMember(caller)) {
                     warn(who, why);
@@ -207,13 +207,13 @@ public final class Gate implements ServerInterceptor {
     ///
     /// @return the reason, for the refused peer
     String refused(String who, String why) {
-        if (isWarningDue(who, why)) {
+        if (claimWarning(who, why)) {
             warn(who, why);
         }
         return why;
     }
 
-    private boolean isWarningDue(String who, String why) {
+    private boolean claimWarning(String who, String why) {
         long now = System.nanoTime();
         warnedNanos.values().removeIf(before -> now - before > WARN_EVERY_NANOS);
         return warnedNanos.size() < WARNINGS_MAX && warnedNanos.putIfAbsent(who + why, now) == null;

@@ -44,12 +44,12 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
     ///     compatible
     Optional<String> misfit(PeerBuild other) {
         if (other.protocol < oldest) {
-            return Optional.of(other.isTooOldFor(this));
+            return Optional.of(other.tooOldMessage(this));
         }
-        return protocol < other.oldest ? Optional.of(isTooOldFor(other)) : Optional.empty();
+        return protocol < other.oldest ? Optional.of(tooOldMessage(other)) : Optional.empty();
     }
 
-    private String isTooOldFor(PeerBuild newer) {
+    private String tooOldMessage(PeerBuild newer) {
         return "%s runs Lockstep %s, which cannot work with %s on %s: upgrade %s"
                 .formatted(node, version, newer.version, newer.node, node);
     }
