@@ -34,9 +34,4 @@ public final class FolderException extends IOException {
     public String reason() {
         return errno.text() + (number == 0 ? "" : " (errno " + number + ")");
     }
-
-    /// The kernel's error number; 0 if the refusal did not come from the kernel.
-    public int number() {
-        return number;
-    }
 }

@@ -34,10 +34,6 @@ public final class Scratch {
         return struct;
     }
 
-    MemorySegment path() {
-        return path;
-    }
-
     /// Memory for content or directory records, allocated on first use.
     public MemorySegment io() {
         MemorySegment made = io;

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,7 +46,7 @@ class ArchitectureTest {
     private static final Pattern ODD_COMMENT = Pattern.compile(
             "^\\s*//.*(?<!@param )\\b(what|stands?|stood|tells?|told|hears?|heard|comes? out|goes on|gives? way)\\b",
             Pattern.CASE_INSENSITIVE);
-    private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\(\\))?`");
+    private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\.\\w+)?`");
 
     private static final Pattern PACKAGE_NAME = Pattern.compile("`([a-z.]+)`");
     private static final Set<String> OPEN_TO_ALL = Set.of("model", "failpoint", "periodic");
@@ -144,14 +144,42 @@ class ArchitectureTest {
         Set<String> types =
                 CLASSES.stream().map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
         types.addAll(List.of("ArchitectureTest", "WayOfAnEditIT"));
-        Set<String> missing = new TreeSet<>();
-        Matcher named = TYPE_NAME.matcher(Files.readString(Path.of("ARCHITECTURE.md")));
-        while (named.find()) {
-            if (!types.contains(named.group(1))) {
-                missing.add(named.group(1));
+        assertThat(typesNamedIn("ARCHITECTURE.md"))
+                .hasSizeBetween(1, 50)
+                .filteredOn(name -> !types.contains(name))
+                .isEmpty();
+        assertThat(typesNamedIn("docs/inside/map.md"))
+                .filteredOn(name -> !types.contains(name))
+                .isEmpty();
+    }
+
+    private static Set<String> typesNamedIn(String page) throws IOException {
+        return TYPE_NAME
+                .matcher(Files.readString(Path.of(page)))
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void packagesUseOnlyTheirGroupOfTheDrawingAndThoseBelow() throws IOException {
+        Map<String, Integer> depths = new TreeMap<>();
+        int depth = 0;
+        for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
+            if (line.startsWith("    +--")) {
+                depth++;
+            } else if (line.startsWith("    | ")) {
+                for (String name : line.split("\\|")[2].strip().split(" +")) {
+                    depths.put(name, depth);
+                }
             }
         }
-        assertThat(missing).isEmpty();
+        assertThat(depths.keySet())
+                .isEqualTo(CLASSES.stream().map(ArchitectureTest::topPackageOf).collect(Collectors.toSet()));
+        ToIntFunction<String> depthOf = name -> depths.getOrDefault(name.split("\\.")[0], 0);
+        arrows().forEach((user, used) -> assertThat(used)
+                .as("packages that %s uses", user)
+                .allMatch(name -> depthOf.applyAsInt(name) >= depthOf.applyAsInt(user)));
     }
 
     /// From the first annotation to the closing brace, as the compiler's parser finds them.

@@ -9,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -90,11 +89,6 @@ final class Settings {
 
     Address address(String key, Address usual) throws InvalidConfiguration {
         return get(key, usual.toString(), text -> Address.typed(text, usual));
-    }
-
-    /// One of several words, in upper or lower case.
-    String word(String key, String usual) throws InvalidConfiguration {
-        return get(key, usual, text -> text.strip().toLowerCase(Locale.ROOT));
     }
 
     /// @return null if the setting is missing
