@@ -28,8 +28,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Removes old contents from this node if they exceed the retention, or the space that they may use on the disk.
-/// Removes those of least [RetentionRank] first. Thread-safe.
+/// Evicts old contents from this node's history. [HistoryKeeper] runs a pass each minute (every ten minutes beyond
+/// 10,000 contents) and when free space halves; a write that lacks room runs one too. A pass removes:
+///
+/// 1. contents older than the [Retention], by default 30 days;
+/// 2. those of least [RetentionRank], until bytes and count fit the retention; it spares those younger than a minute;
+/// 3. more of them, young ones too, until the history takes at most half of the space that is free without it.
+///
+/// It never removes a content that this node has yet to place. The content of a pending proposal is staged, not
+/// history, for as long as its proposer claims it ([StagedSweep]). No peer is asked, so a pass may remove the last
+/// copy of an old version. Thread-safe.
 final class Pruner implements Room.Maker {
     /// Younger history stays, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
@@ -126,6 +134,7 @@ final class Pruner implements Room.Maker {
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
+    /// Runs one pass. With 0 bytes this is the regular pruning.
     @Override
     public boolean make(long bytes) throws IOException {
         try {
@@ -156,6 +165,8 @@ final class Pruner implements Room.Maker {
         /// @param wantedBytes to be free afterwards, in addition to the space that always stays free
         /// @return whether any content was removed
         boolean run(long wantedBytes) throws IOException {
+            // `retention` is configured, `allowed` is that grown with the folder, and `kept` is `allowed` unless syncs
+            // fail. `fitting` is the limit of the disk. `bounds` combines the limits for `admit`.
             synchronized (Pruner.this) {
                 List<OldContent> all = store.old().list();
                 all.forEach(one -> use = use.with(one.diskBytes()));
@@ -190,6 +201,7 @@ final class Pruner implements Room.Maker {
         /// Whether a content may be removed. One that became history after `needed` was determined may be needed.
         private boolean mayGo(OldContent one) {
             Duration since = age(one);
+            // It may have just left staging, while a proposal whose commit is on its way relies on this copy.
             boolean isCountedOn = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !isCountedOn && since.compareTo(TICK) > 0 && !needed.contains(one.digest());
         }

@@ -29,9 +29,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Anti-entropy for contents: counts those that this server lacks and too few others hold, and copies the old ones
-/// among them. Current ones are fetched when they are placed. A change of members starts the count anew. One thread
-/// runs the rounds.
+/// Anti-entropy for contents: has each one held by a majority of the servers. Readers do not count.
+///
+/// 1. Each server reads the history records, the new ones as they come and all again every ten minutes, and asks the
+///    voters who holds the old contents that it lacks ([Shortfall], with backoff).
+/// 2. If too few do, rendezvous hashing ([Keepers]) names the servers that copy it; after four attempts any does.
+/// 3. Nothing is copied that is past the retention, or that the [Pruner] would remove at once.
+///
+/// Current contents are fetched when they are placed; [UnplacedContents] only counts their holders. A change of
+/// members starts the count anew. One thread runs the rounds.
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;

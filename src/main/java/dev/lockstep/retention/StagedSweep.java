@@ -22,9 +22,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Collects the garbage among the staged contents. A content is staged for an entry that this node has yet to place, or
-/// for a change that some node is about to propose. Any other one moves to the history, whose bounds then hold for it.
-/// The same goes for the first bytes of a broken transfer, which are deleted. One thread runs the rounds.
+/// Moves the staged contents that nobody needs to the history, where the [Pruner] may remove them later. A content
+/// stays staged while this node has yet to place it, or while a member claims it, which a proposer does until its
+/// change is decided, however long that takes. All members are asked every 15 s. A content moves after two rounds
+/// without a claim, or after an hour if a voter does not answer; a silent reader is not waited for. The unclaimed
+/// first bytes of a broken transfer are deleted after ten minutes. One thread runs the rounds.
 public final class StagedSweep {
     public static final Duration ROUND = Duration.ofSeconds(15);
     /// A node that has just started needs time to read a large file before it claims it again.

@@ -14,8 +14,12 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The contents on a witness: small ones from the log, and large ones that a server could not take. Each is removed
-/// once all servers have it. One thread runs the rounds.
+/// The contents on a witness: the third voter beside two servers, which has the log and the catalog but no folder,
+/// and leads only while no server can. Small contents reach it in the log. A large one does only if a server is away,
+/// slow or full (`QuorumWrites`), and only while 128 MiB stay free.
+///
+/// Every 15 s it asks the servers, and removes a content that both have had for two rounds, or after an hour in which
+/// they lacked nothing. While a server is away it removes nothing, even on a full disk. One thread runs the rounds.
 public final class WitnessStore implements Room.Maker {
     /// Stay free for the log and small contents, so that a full witness still votes.
     private static final long SPARE_BYTES = 128L << 20;
@@ -48,7 +52,7 @@ public final class WitnessStore implements Room.Maker {
         this.servers = servers;
     }
 
-    /// Removes the contents that the servers have. Must be called every [#ROUND]; a failure is logged.
+    /// Must be called every [#ROUND]; a failure is logged.
     public void tryRound() throws InterruptedException {
         try {
             round();

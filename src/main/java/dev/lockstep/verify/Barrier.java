@@ -23,7 +23,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// Waits until all changes made in this folder are committed, or placed on every node. Thread-safe.
+/// `lockstep sync`: waits until the changes made in this folder are committed, or placed on other nodes. Thread-safe.
+///
+/// 1. The watch is drained. `Barriers` in the control loop waits until all paths reported so far are scanned and
+///    their changes decided. Files that are still open are read now.
+/// 2. A read index is taken from the leader; it includes these commits.
+/// 3. With a [Reach], each member waits until it has placed that index. One that is silent for 2 s is listed as
+///    absent and not waited for, except a server under `--all`.
+///
+/// An unreadable file or halted deletions fail the sync. An entry that a member cannot place (no room, open for
+/// writing) fails `--all` at the timeout; `--up` lists it and succeeds. [Gathering] is the opposite direction.
 public final class Barrier {
     public static final String PLACED = "verify.placed";
     /// A request [#PLACED] that every member answers at once.
@@ -44,7 +53,7 @@ public final class Barrier {
     private final PeerQuestions questions;
     private final Predicate<NodeId> isReader;
 
-    /// @param questions for the servers and the readers
+    /// @param questions their `voters()` are all members with the folder: the servers, and the readers too
     public Barrier(
             NodeId self,
             Consensus consensus,
@@ -63,9 +72,9 @@ public final class Barrier {
     /// The members that have to place the changes.
     public enum Reach {
         NONE,
-        /// Those that answer, except for entries that their disks refuse.
+        /// `--up`: those that answer, except for entries that their disks refuse.
         ANSWERING,
-        /// Every server, and the readers that answer.
+        /// `--all`: every server, and the readers that answer.
         ALL
     }
 
@@ -204,7 +213,7 @@ public final class Barrier {
         return Bytes.utf8(logIndex + " " + left(deadline).toMillis() + (isListing ? " " + LISTING : ""));
     }
 
-    /// @param absent    members that are not asked
+    /// @param absent    members that are asked like the others, but whose answers are not waited for
     /// @param unsettled gains a line for each other member that lacks commits up to `logIndex` in the end
     /// @param unplaced  gains the entries that were not waited for
     static void awaitPeers(

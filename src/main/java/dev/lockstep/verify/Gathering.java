@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// Waits until this folder has all that the answering members have saved below a path. First each of them commits its
-/// changes there. A read index that is taken afterwards includes these commits, and this node places them. Thread-safe.
+/// `lockstep sync --from-all`, the opposite direction of [Barrier]: waits until this folder has all that the other
+/// members have saved below a path. First each member that answers within 5 s commits its changes there. A read index
+/// that is taken afterwards includes these commits, and this node places them. Thread-safe.
 public final class Gathering {
     public static final String COMMITTED = "verify.committed";
 
@@ -43,7 +44,7 @@ public final class Gathering {
         List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException;
     }
 
-    /// @param questions for the servers and the readers
+    /// @param questions their `voters()` are all members with the folder: the servers, and the readers too
     Gathering(NodeId self, Folder folder, PeerQuestions questions) {
         this.self = self;
         this.folder = folder;
