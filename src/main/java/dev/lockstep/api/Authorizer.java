@@ -16,10 +16,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a request may use its [Route]. On the loopback address and the Unix socket, the kernel identifies
-/// the local user: administrators may do everything, and the others are guests. Requests from other machines use TLS
-/// and need a role. A credential in the request determines the role on all addresses. Requests of foreign web pages
-/// are refused.
+/// Decides whether a request may use its [Route]; [Routes] has the role and the guest rule of each.
+///
+/// 1. Requests of foreign web pages are refused (CSRF), and so is plain HTTP for another host name (DNS rebinding).
+/// 2. Over TLS, as from other machines, or with a credential, the sender needs a [Role], which [Access] looks up.
+/// 3. Otherwise the kernel names the local user ([Callers]). Root, the node's own user and the group `lockstep` may
+///    do everything. The others are guests: [Clearance] allows them the files that the disk would, and [Fields]
+///    filters their answers. A request that a proxy of root passes on needs a credential.
 final class Authorizer {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]*]|[^:]*)(?::\\d{1,5})?");

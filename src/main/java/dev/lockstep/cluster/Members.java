@@ -154,8 +154,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return made;
     }
 
-    /// Removes a member, once the servers that stay hold its contents. Its folder is left unchanged; its store can
-    /// never return.
+    /// Removes a member, once the servers that stay hold its contents: see [Departure]. Its folder is left unchanged;
+    /// its store can never return.
     ///
     /// @param isForced whether to go on although the majority or last copies are lost
     /// @return the losses, each as a clause for people

@@ -9,6 +9,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 /// Decides where the leader belongs. A commit takes the round trip from the leader to the farthest member of its
 /// nearest majority: the leader's *reach*. Used by one thread.
+///
+/// Raft elects any up-to-date voter after 0.5 to 1 s of silence; later over far lines (`LeaderPatience`), sooner if a
+/// call finds the leader's process ended (`Succession`). Every 5 s the leader's `LineSurvey` asks this class. It
+/// prefers the server that an administrator has chosen, else one whose doubled reach is more than 5 ms below the
+/// leader's. A server that wins three rounds in a row gets the leadership; a witness or a reader never does.
 
 public final class LeaderChoice {
     /// A change of leader holds up all changes for a moment, so one odd measurement must not cause it.

@@ -22,7 +22,13 @@ import dev.lockstep.scan.Observation;
 import java.io.IOException;
 import java.util.function.Function;
 
-/// Runs the steps that give files and directories other names. Owned by the control loop.
+/// Runs the steps that give files and directories other names. Owned by the control loop. The way of a rename:
+///
+/// 1. A file is identified by its inode, so `Reconciler` takes a known inode under another name for a move. A file
+///    that is renamed over another one is an edit of that one instead (`SavedOver`).
+/// 2. `ProposalSteps` proposes the move once all earlier proposals are decided. It names the entry by its id and has
+///    no content, so a directory moves by one change, and a concurrent edit follows. `Rules` decide conflicts.
+/// 3. On the other nodes, `Arrangement` orders the renames so that each name is free or exchanged.
 ///
 /// @param place creates an entry on another disk
 record Moves(

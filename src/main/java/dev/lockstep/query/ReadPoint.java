@@ -8,7 +8,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Determines the log index at which the catalog is read.
+/// Determines the log index at which the API reads the catalog. A read is linearizable by Raft's ReadIndex: the
+/// leader names its commit index once a majority confirms that it still leads (`LeadershipProof`), and this node
+/// waits until it has applied that index. It asks again for 2 s during an election, and gives up after 5 s. With
+/// `consistency=local` nobody is asked, so the read needs no quorum and may be stale.
+///
+/// A saved file is visible only once it is committed. The folder itself may lag; `Gathering` waits for it.
 public final class ReadPoint {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     /// How long to ask again while a new leader is elected.

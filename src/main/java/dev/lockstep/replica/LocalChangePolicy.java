@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies a [Precedence] other than the log's to changes in the folder. Owned by the control loop.
+/// Applies a [Precedence] other than the log's to changes in the folder: while a node joins with `--ours` or
+/// `--theirs`, and always on a reader. A reader is a Raft learner that places every commit and never votes; a cluster
+/// has at most 25. Its files stay writable, but changes are undone unless it joined with `--writes`.
 ///
 /// To undo a change, it is decided here instead of in the log: the index takes the file as it is for an outdated
-/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog. Before
-/// that, a written file gets a copy, and a line that [UndoneLines] sends to the history.
+/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog. Before that, a
+/// written file gets a copy in [UndoneFiles], and a line that [UndoneLines] sends to the history. While no copy can
+/// be kept, the change stays. `ReaderGate` refuses a reader's other proposals. Owned by the control loop.
 final class LocalChangePolicy implements TurnTaker {
     /// No catalog has entries from here on.
     private static final long NO_ENTRY = 1L << 62;

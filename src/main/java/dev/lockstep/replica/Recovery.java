@@ -14,8 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Repairs the damage that the last run left behind: files between folder and state directory, and after a power
-/// loss files that lost their bytes. Also gives [DoubtfulFiles] its turn. Owned by the control loop.
+/// Crash recovery of the folder. `LastRun` classifies an unclean end: a kill if boot and mounts are the same, else a
+/// power loss. A failed sync counts as a power loss, too.
+///
+/// - After both, [Leftovers] returns the files that were between folder and state directory, before the first scan.
+/// - A kill loses no write, only events: files that were placed since the last sync point are read once more.
+/// - A power loss may tear all writes since the last of the [SyncPoints], which are 5 s apart. Files changed since
+///   then are read before anything is planned, and [AfterPowerLoss] lets the log win: torn and missing files are
+///   placed again, and bytes that no revision has are kept as `recovered-*`.
+///
+/// Also gives [DoubtfulFiles] its turn. Owned by the control loop.
 final class Recovery implements TurnTaker {
     private static final long NANOS_MAX = 60_000_000_000L;
     private static final long LOOK_NANOS = 50_000_000L;

@@ -37,6 +37,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Returns a directory or the whole folder to an earlier moment, by ordinary new revisions. Any thread; blocks.
+///
+/// [CatalogAsOf] rebuilds the earlier tree, as far back as the journal reaches. [RewindSelection] picks the entries
+/// that differ. [Rewind] orders their changes, and [RewindRules] decide each from three trees: the earlier, the
+/// planned and the current one. They are proposed up to 768 at a time, each only if its entry is unchanged.
+///
+/// So a rewind is not atomic, but it can be repeated after an interruption. Entries that others change meanwhile
+/// stay, and so do those whose old content no answering server has. A node runs one rewind at a time.
 public final class Rewinder {
     /// Names of moments. They do not return to an earlier state with the folder.
     static final RelativePath MARKS = RelativePath.of(".lockstepmarks");

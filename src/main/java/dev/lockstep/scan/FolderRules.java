@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rules in this folder's `.lockstepignore` and `.lockstepgenerated`. The control loop reads the files; any
-/// thread may match paths.
+/// The rules in this folder's `.lockstepignore` and `.lockstepgenerated`, which are replicated files in its root.
+///
+/// [FolderScanner] leaves out a new file that the [IgnoreRules] match, and a new directory with only such files. A
+/// replicated entry stays so under a new rule, until `Forgetter` releases it; then every node keeps its file. A
+/// change of the rules has the whole folder compared. `ProposalGate` holds new files back until this folder has the
+/// cluster's rules. No entry is placed over an ignored file. The control loop reads the files; any thread matches.
 public final class FolderRules implements IgnoredPaths {
     /// In the root of the folder.
     public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE);

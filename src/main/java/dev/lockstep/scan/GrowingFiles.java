@@ -11,8 +11,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a file is read again that programs or this node append to. Only a read of the whole file proves that
-/// its
-/// old bytes are unchanged, so these reads may take a tenth of the time. Owned by the control loop.
+/// its old bytes are unchanged, so these reads may take a tenth of the time. Owned by the control loop.
 final class GrowingFiles {
     private static final int REST = 9;
     private static final long REST_NANOS_MAX = 60_000_000_000L;

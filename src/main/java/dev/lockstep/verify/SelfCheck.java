@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks this node by itself: once a day it compares the folder with the catalog, and once in a longer time it
-/// reads all contents again. Both are repaired. It waits while the node is busy. One thread calls [#step]; any may
-/// call [#state].
+/// The background scrub of this node. Once a day it compares the folder with the catalog, and repairs differences
+/// that last a minute. Every 30 days by default it reads all contents again: the files by [Scrub], which restores
+/// damaged ones from a good copy, and the history by [OldContentCheck], at the pace of [ReadThrottle]. Both intervals
+/// count running time, and a reading continues after a restart. It waits while the node is busy, for an hour at most.
+/// [DeepVerify] scrubs on request. One thread calls [#step]; any may call [#state].
 public final class SelfCheck {
     private static final Duration COMPARE_EVERY = Duration.ofDays(1);
     /// A difference that is still there after this time is no change on its way.

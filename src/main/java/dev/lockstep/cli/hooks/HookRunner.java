@@ -17,10 +17,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Runs one hook until interrupted. After every matching change, at least one run starts later. Has its own
-/// thread.
+/// Runs one hook until interrupted: at least once after every matching change. Has its own thread.
+///
+/// It is a client of the API, and long-polls `Changes`, which reports a change once it is in this node's folder, or
+/// after 10 s. Changes are debounced (200 ms of quiet, at most 5 s) and share one run of [HookCommand]. The log index
+/// is saved in [HookState] only after a success, so a restart misses nothing; a failure is retried with backoff from
+/// 1 s to 5 minutes. Beyond 100,000 changes, or if the journal has lost them, the command gets no list. A hook that
+/// starts itself more than 10 times a minute pauses for 5 minutes.
 public final class HookRunner {
-    /// Changes with shorter intervals share one run.
     private static final long QUIET_MILLIS = 200;
 
     private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();

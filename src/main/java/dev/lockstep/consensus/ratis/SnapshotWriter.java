@@ -23,9 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes snapshots while the log runs, one at a time. The state is pinned at once and written on another thread.
-/// A snapshot counts only once this node has durably stored the effects of all commits up to its index outside of
-/// the log.
+/// Writes snapshots of the catalog while the log runs, one at a time. They hold no contents.
+///
+/// 1. One is due after 20,000 entries, or after 64 MiB of log and four times the last one's size ([SnapshotPace]).
+/// 2. The state is pinned at once and written on another thread. The snapshot counts only once a sync point has made
+///    the effects of all commits up to its index durable outside of the log.
+/// 3. [CatalogStateMachine] then has the log compacted up to the previous snapshot, even if a member is away.
+///
+/// A member that is further behind catches up by installing the leader's snapshot. `Rescans` then compares its index
+/// with the new catalog, and `Fetches` gets the contents that its folder lacks.
 final class SnapshotWriter {
     private static final String UNFINISHED = ".unfinished";
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
