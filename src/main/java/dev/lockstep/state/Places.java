@@ -1,17 +1,17 @@
 package dev.lockstep.state;
 
+import dev.lockstep.model.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The directories of this machine that are mounted into a folder: the lines of `/etc/fstab` with the option
 /// `x-lockstep`, see fstab(5).
@@ -113,18 +113,9 @@ public record Places(Path fstab) {
 
     /// Whole or not at all: the machine boots by this file.
     private void write(List<String> lines) throws IOException {
-        Path file = Files.exists(fstab) ? fstab.toRealPath() : fstab;
-        Path next = file.resolveSibling(file.getFileName() + ".lockstep");
-        if (Files.exists(file)) {
-            Files.copy(file, next, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+        if (!new DurableFiles().tryRewrite(fstab, Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)))) {
+            throw new IOException("cannot replace " + fstab + ": it is a mount point, or read-only");
         }
-        Files.write(
-                next,
-                lines,
-                StandardCharsets.ISO_8859_1,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -1,14 +1,13 @@
 package dev.lockstep.catalog.rocksdb;
 
+import dev.lockstep.model.Bytes;
+import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +20,7 @@ record Generations(Path directory) {
     private static final String PREFIX = "generation-";
     private static final String CURRENT = "current";
     private static final String NEXT = "current.next";
+    private static final DurableFiles FILES = new DurableFiles();
 
     /// Creates the directory if it is missing.
     static Generations in(Path directory) throws IOException {
@@ -69,15 +69,14 @@ record Generations(Path directory) {
     /// Durable on return.
     void makeCurrent(Path generation) throws IOException {
         stage(generation);
-        Files.move(directory.resolve(NEXT), directory.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
-        force(directory);
+        FILES.place(directory.resolve(NEXT), directory.resolve(CURRENT));
     }
 
+    /// In place: while the store is being founded, the file must not be missing for a moment.
     private void stage(Path generation) throws IOException {
-        Path staged = directory.resolve(NEXT);
-        Files.writeString(staged, generation.getFileName().toString(), StandardCharsets.US_ASCII);
-        force(staged);
-        force(directory);
+        FILES.overwrite(
+                directory.resolve(NEXT), Bytes.utf8(generation.getFileName().toString()));
+        FILES.sync(directory);
     }
 
     /// Removes replaced states, and those that a crash left behind.
@@ -113,11 +112,5 @@ record Generations(Path directory) {
                 return FileVisitResult.CONTINUE;
             }
         });
-    }
-
-    private static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

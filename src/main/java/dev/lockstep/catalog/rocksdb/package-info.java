@@ -1,6 +1,6 @@
 /// Stores the records of the catalog in RocksDB, see [dev.lockstep.catalog.OrderedStore].
 ///
-/// May use `catalog`.
+/// May use `catalog` and `state`.
 @NullMarked
 package dev.lockstep.catalog.rocksdb;
 

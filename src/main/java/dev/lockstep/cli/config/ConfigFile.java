@@ -2,6 +2,7 @@ package dev.lockstep.cli.config;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.SavedText;
+import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
@@ -215,8 +216,16 @@ public record ConfigFile(Path path, Map<String, String> values) {
             return false;
         }
         Files.createDirectories(path.toAbsolutePath().getParent());
-        Files.writeString(path, text);
+        store(path, Bytes.utf8(text));
         return true;
+    }
+
+    /// Whole or not at all, unless the file can only be written in place, as one that is mounted into a container.
+    static void store(Path path, Bytes text) throws IOException {
+        DurableFiles files = new DurableFiles();
+        if (!files.tryRewrite(path, text)) {
+            files.overwrite(path, text);
+        }
     }
 
     private static String explained() throws IOException {

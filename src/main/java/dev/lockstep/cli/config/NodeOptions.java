@@ -7,6 +7,7 @@ import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.cluster.Peers;
 import dev.lockstep.cluster.Secret;
 import dev.lockstep.model.Address;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.Tuning;
@@ -340,7 +341,7 @@ public final class NodeOptions {
         if (before == null) {
             Files.deleteIfExists(file());
         } else {
-            Files.write(file(), before);
+            ConfigFile.store(file(), Bytes.wrap(before));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.lockstep.consensus.Commit;
 import dev.lockstep.consensus.ReplicatedState;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -171,7 +172,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             if (digest != null) {
                 MD5FileUtil.verifySavedMD5(snapshot.getFile().getPath().toFile(), digest);
             }
-            SnapshotWriter.makeDurable(snapshot.getFile().getPath());
+            new DurableFiles().sync(snapshot.getFile().getPath());
             FailPoint.INSTALL_VERIFIED.reach();
             state.install(snapshot.getFile().getPath(), snapshot.getIndex());
             FailPoint.INSTALL_DONE.reach();

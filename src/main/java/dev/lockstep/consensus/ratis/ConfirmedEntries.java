@@ -156,12 +156,10 @@ final class ConfirmedEntries {
         lost.requireIn(TermIndex.valueOf(candidate.getCandidateLastEntry()), division);
     }
 
-    /// Called before this store confirms entries of a term. Ratis moves the file with the term into place; only syncing
-    /// the directory makes that durable.
+    /// Called before this store confirms entries of a term.
     void makeTermDurable(long term, RaftServer.Division division) throws IOException {
         if (term > durableTerm) {
-            MembersFile.sync(
-                    division.getRaftStorage().getStorageDir().getCurrentDir().toPath());
+            VoteFile.sync(division);
             durableTerm = term;
         }
     }

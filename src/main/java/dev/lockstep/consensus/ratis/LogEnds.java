@@ -1,13 +1,13 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.model.Bytes;
+import dev.lockstep.state.DurableFiles;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -93,14 +93,10 @@ final class LogEnds {
         if (now.equals(stored)) {
             return false;
         }
-        Path next = directory.resolve(NAME + ".next");
-        Files.write(
-                next,
-                ByteBuffer.allocate(Integer.BYTES + now.size())
-                        .putInt(checksum(now.buffer()))
-                        .put(now.buffer())
-                        .array());
-        Files.move(next, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        ByteBuffer checked = ByteBuffer.allocate(Integer.BYTES + now.size())
+                .putInt(checksum(now.buffer()))
+                .put(now.buffer());
+        new DurableFiles().writeWithoutSync(directory.resolve(NAME), Bytes.wrap(checked.array()));
         stored = now;
         return true;
     }

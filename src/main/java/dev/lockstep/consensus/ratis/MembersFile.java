@@ -1,17 +1,15 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.transport.RaftMembers;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.LostStore;
 import dev.lockstep.model.Member;
+import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -20,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -39,17 +36,10 @@ record MembersFile(Path directory) {
     }
 
     private static void write(Path file, byte[] bytes) throws IOException {
-        try (OutputStream out = new AtomicFileOutputStream(file.toFile())) {
-            out.write(bytes);
-        }
-        sync(Objects.requireNonNull(file.getParent()));
-    }
-
-    /// Makes the names in a directory durable.
-    static void sync(Path directory) throws IOException {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles files = new DurableFiles();
+        Path staged = file.resolveSibling(file.getFileName() + ".tmp");
+        files.overwrite(staged, Bytes.wrap(bytes));
+        files.place(staged, file);
     }
 
     /// Makes one store the only member, from the end of its log on. The log must not be in use; durable on

@@ -2,14 +2,11 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.ReplicatedState;
 import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
@@ -91,15 +88,15 @@ final class SnapshotWriter {
             Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
             Files.deleteIfExists(unfinished);
             pin.writeTo(unfinished);
-            makeDurable(unfinished);
+            DurableFiles files = new DurableFiles();
+            files.sync(unfinished);
             FailPoint.SNAPSHOT_WRITTEN.reach();
             MD5Hash digest = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
             state.syncPoint(applied.getIndex()).get();
             FailPoint.SNAPSHOT_SYNCED.reach();
             MD5FileUtil.saveMD5File(target.toFile(), digest);
             FailPoint.SNAPSHOT_SUMMED.reach();
-            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            makeDurable(Objects.requireNonNull(target.getParent()));
+            files.place(unfinished, target);
             FailPoint.SNAPSHOT_NAMED.reach();
             written = new SingleFileSnapshotInfo(new FileInfo(target, digest), applied);
         } catch (IOException | ExecutionException failure) {
@@ -124,13 +121,6 @@ final class SnapshotWriter {
             for (Path leftover : leftovers) {
                 Files.delete(leftover);
             }
-        }
-    }
-
-    /// @param path a file, or a directory whose names are made durable
-    static void makeDurable(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -82,8 +82,7 @@ final class StoredEntries {
         confirmed.requireWhole(request, division);
         RequestVoteReplyProto reply = server.requestVote(request);
         if (reply.getServerReply().getSuccess()) {
-            MembersFile.sync(
-                    division.getRaftStorage().getStorageDir().getCurrentDir().toPath());
+            VoteFile.sync(division);
         }
         return reply;
     }

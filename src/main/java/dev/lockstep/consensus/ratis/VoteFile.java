@@ -1,6 +1,8 @@
 package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.model.LostStore;
+import dev.lockstep.state.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
 
 /// The file in which Ratis stores the term and the vote. It has no checksum, and Ratis treats a store without the
 /// file as a new one. A store that lost its vote could vote twice, so a missing file or an unexpected format is
@@ -18,6 +21,12 @@ record VoteFile(Path directory) {
     private static final Pattern TERM = Pattern.compile("term=\\d{1,18}");
     private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
     private static final int LINES = 2;
+
+    /// Ratis moves the file into place; only syncing the directory makes that durable.
+    static void sync(RaftServer.Division division) throws IOException {
+        File current = division.getRaftStorage().getStorageDir().getCurrentDir();
+        new DurableFiles().sync(current.toPath());
+    }
 
     /// @throws IOException with instructions for the administrator, if the file is missing or damaged
     void requireWhole(String node) throws IOException {

@@ -2,12 +2,15 @@ package dev.lockstep.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +37,60 @@ class ConfigFileTest {
         assertThat(path)
                 .hasContent(
                         "# mine\n#id = \"example\"\nid = \"new\"\nhistory-age = \"3d\"\nhttp = \"127.0.0.1:9002\"\n");
+    }
+
+    @Test
+    void fullDiskLeavesTheFileAsItWas() throws Exception {
+        assumeTrue(isDone("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", directory), "nothing can be mounted here");
+        try {
+            String fillsTheDisk = "id = \"old\"\n#" + "x".repeat(4083) + "\n";
+            Path path = Files.writeString(directory.resolve("lockstep.toml"), fillsTheDisk);
+
+            assertThatThrownBy(() -> new ConfigFile(path, Map.of("id", "longer")).write())
+                    .hasMessageContaining("No space left on device");
+            assertThat(Files.readString(path)).isEqualTo(fillsTheDisk);
+            assertThat(directory.toFile().list()).containsExactly("lockstep.toml");
+        } finally {
+            boolean _ = isDone("umount", "-l", directory);
+        }
+    }
+
+    @Test
+    void ownerModeAndSymlinkStay() throws Exception {
+        Path real = Files.writeString(directory.resolve("real"), "id = \"old\"\n");
+        Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
+        // Only root can give the file away.
+        boolean _ = isDone("chown", "1234:5678", real);
+        Map<String, Object> before = Files.readAttributes(real, "unix:uid,gid,mode");
+        Path link = Files.createSymbolicLink(directory.resolve("lockstep.toml"), real.getFileName());
+        new ConfigFile(link, Map.of("id", "new")).write();
+
+        assertThat(link).isSymbolicLink();
+        assertThat(real).hasContent("id = \"new\"");
+        assertThat(Files.readAttributes(real, "unix:uid,gid,mode")).isEqualTo(before);
+    }
+
+    /// As by `docker run -v`. No rename replaces such a file.
+    @Test
+    void mountedFileIsWritten() throws Exception {
+        Path outside = Files.writeString(directory.resolve("outside"), "id = \"old\"\n");
+        Path path = Files.createFile(directory.resolve("lockstep.toml"));
+        assumeTrue(isDone("mount", "--bind", outside, path), "nothing can be mounted here");
+        try {
+            new ConfigFile(path, Map.of("id", "new")).write();
+
+            assertThat(outside).hasContent("id = \"new\"");
+            assertThat(directory.toFile().list()).containsExactlyInAnyOrder("lockstep.toml", "outside");
+        } finally {
+            boolean _ = isDone("umount", "-l", path);
+        }
+    }
+
+    private static boolean isDone(Object... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(Stream.of(command).map(String::valueOf).toList())
+                        .start()
+                        .waitFor()
+                == 0;
     }
 
     @Test
