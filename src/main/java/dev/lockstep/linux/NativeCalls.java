@@ -7,6 +7,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 
 /// System calls through `syscall(2)`, with integers and addresses as arguments. Returns the kernel's result: `>=
 /// 0`, or a negated errno. Calls interrupted by a signal are repeated.
@@ -19,18 +20,23 @@ public final class NativeCalls {
     private static final long RESOLVE_BENEATH_WITHOUT_LINKS = 0x08 | 0x04 | 0x02;
     private static final int OPEN_HOW_BYTES = 24;
     private static final ValueLayout.OfLong NUMBER = ValueLayout.JAVA_LONG;
-    private static final MethodHandle SYSCALL = function(
-            "syscall",
-            FunctionDescriptor.of(NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER),
-            Linker.Option.firstVariadicArg(1),
-            Linker.Option.captureCallState("errno"));
-    private static final VarHandle ERRNO =
-            CAPTURE.varHandle(StructLayout.PathElement.groupElement("errno")).withInvokeExactBehavior();
 
     private NativeCalls() {}
 
+    /// Linked on first use: a command that needs only a [#function] does not wait for it.
+    private static final class Kernel {
+        static final MethodHandle SYSCALL = function(
+                "syscall",
+                FunctionDescriptor.of(NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER),
+                Linker.Option.firstVariadicArg(1),
+                Linker.Option.captureCallState("errno"));
+        static final VarHandle ERRNO = CAPTURE.varHandle(StructLayout.PathElement.groupElement("errno"))
+                .withInvokeExactBehavior();
+        static final ScratchPool SCRATCHES = new ScratchPool();
+    }
+
     /// A function of the C library with integer arguments.
-    @SuppressWarnings("restricted") // every native call of this package passes here
+    @SuppressWarnings("restricted") // every native call of the program passes here
     public static MethodHandle function(String name, FunctionDescriptor shape, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), shape, options);
@@ -40,11 +46,11 @@ public final class NativeCalls {
         MemorySegment capture = scratch.errno();
         try {
             while (true) {
-                long result = (long) SYSCALL.invokeExact(capture, call.number(), a, b, c, d, e, f);
+                long result = (long) Kernel.SYSCALL.invokeExact(capture, call.number(), a, b, c, d, e, f);
                 if (result != -1) {
                     return result;
                 }
-                int errno = (int) ERRNO.get(capture, 0L);
+                int errno = (int) Kernel.ERRNO.get(capture, 0L);
                 if (errno != INTERRUPTED || call == SystemCall.CLOSE) {
                     return -errno;
                 }
@@ -66,6 +72,17 @@ public final class NativeCalls {
 
     public static long call(Scratch scratch, SystemCall call, long a) {
         return call(scratch, call, a, 0, 0, 0, 0, 0);
+    }
+
+    /// For callers without a [Scratch].
+    ///
+    /// @param arguments at most six; the caller keeps the memory at their addresses alive
+    public static long call(SystemCall call, long... arguments) {
+        long[] all = Arrays.copyOf(arguments, 6);
+        Scratch scratch = Kernel.SCRATCHES.take();
+        long result = call(scratch, call, all[0], all[1], all[2], all[3], all[4], all[5]);
+        Kernel.SCRATCHES.give(scratch);
+        return result;
     }
 
     /// For the whole process, see signal(2).

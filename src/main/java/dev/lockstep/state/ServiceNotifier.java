@@ -3,6 +3,8 @@ package dev.lockstep.state;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.SystemCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -58,13 +60,12 @@ public final class ServiceNotifier {
                 // Abstract names begin with a zero byte.
                 address.set(JAVA_BYTE, 2, (byte) 0);
             }
-            int descriptor = (int) SocketCalls.SOCKET.invokeExact((int) UNIX, DATAGRAM, 0);
-            long sent = (long) SocketCalls.SENDTO.invokeExact(
-                    descriptor, arena.allocateFrom(JAVA_BYTE, text), (long) text.length, 0, address, 2 + name.length);
-            int closed = (int) SocketCalls.CLOSE.invokeExact(descriptor);
+            long descriptor = NativeCalls.call(SystemCall.SOCKET, UNIX, DATAGRAM);
+            long message = arena.allocateFrom(JAVA_BYTE, text).address();
+            long sent = NativeCalls.call(
+                    SystemCall.SENDTO, descriptor, message, text.length, 0, address.address(), 2L + name.length);
+            long closed = NativeCalls.call(SystemCall.CLOSE, descriptor);
             return sent == text.length && closed == 0;
-        } catch (Throwable unexpected) {
-            throw new IllegalStateException("native call failed", unexpected);
         }
     }
 }

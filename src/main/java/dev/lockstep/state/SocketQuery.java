@@ -2,6 +2,8 @@ package dev.lockstep.state;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.SystemCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet4Address;
@@ -75,23 +77,21 @@ final class SocketQuery {
     /// @return without bytes if the kernel or the container refuses
     private static ByteBuffer answer(byte[] request) {
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor = (int) SocketCalls.SOCKET.invokeExact(NETLINK, DATAGRAM, SOCK_DIAG);
+            long descriptor = NativeCalls.call(SystemCall.SOCKET, NETLINK, DATAGRAM, SOCK_DIAG);
             if (descriptor < 0) {
                 return ByteBuffer.allocate(0);
             }
             MemorySegment sent = arena.allocateFrom(JAVA_BYTE, request);
             MemorySegment received = arena.allocate(ANSWER_BYTES_MAX);
             // Without an address, the message is for the kernel.
-            long size = (long)
-                    SocketCalls.SENDTO.invokeExact(descriptor, sent, sent.byteSize(), AT_ONCE, MemorySegment.NULL, 0);
+            long size = NativeCalls.call(SystemCall.SENDTO, descriptor, sent.address(), sent.byteSize(), AT_ONCE);
             if (size == sent.byteSize()) {
-                size = (long) SocketCalls.RECV.invokeExact(descriptor, received, received.byteSize(), AT_ONCE);
+                size = NativeCalls.call(
+                        SystemCall.RECVFROM, descriptor, received.address(), received.byteSize(), AT_ONCE);
             }
-            int _ = (int) SocketCalls.CLOSE.invokeExact(descriptor);
+            long _ = NativeCalls.call(SystemCall.CLOSE, descriptor);
             byte[] answer = received.asSlice(0, Math.max(0, size)).toArray(JAVA_BYTE);
             return ByteBuffer.wrap(answer).order(ByteOrder.nativeOrder());
-        } catch (Throwable unexpected) {
-            throw new IllegalStateException("native call failed", unexpected);
         }
     }
 }

@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
+import java.lang.foreign.Linker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,6 +138,16 @@ class ArchitectureTest {
                                 .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))
                         .map(JavaClass::getSimpleName))
                 .containsExactly("MemberChanges");
+    }
+
+    @Test
+    void oneClassLinksNativeCode() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("NativeCalls")
+                .should()
+                .callMethod(Linker.class, "nativeLinker")
+                .check(CLASSES);
     }
 
     @Test

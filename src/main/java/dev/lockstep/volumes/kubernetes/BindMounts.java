@@ -1,17 +1,10 @@
 package dev.lockstep.volumes.kubernetes;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
+import dev.lockstep.linux.NativeCalls;
+import dev.lockstep.linux.SystemCall;
 import dev.lockstep.volumes.VolumeName;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +26,6 @@ record BindMounts(Path scratch) {
     private static final long MS_BIND = 4096;
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-    private static final long ERRNO_OFFSET =
-            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
-    private static final MethodHandle MOUNT =
-            function("mount", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));
-    private static final MethodHandle UNMOUNT = function("umount2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
 
     /// The options that a bind mount can have for itself.
     enum Restriction {
@@ -123,35 +111,23 @@ record BindMounts(Path scratch) {
     }
 
     void unbind(Path target) throws IOException {
-        call("unmount " + target, (arena, state) ->
-                (int) UNMOUNT.invokeExact(state, arena.allocateFrom(target.toString()), UMOUNT_NOFOLLOW));
+        try (Arena arena = Arena.ofConfined()) {
+            long point = arena.allocateFrom(target.toString()).address();
+            require(NativeCalls.call(SystemCall.UMOUNT2, point, UMOUNT_NOFOLLOW), "unmount " + target);
+        }
     }
 
     private static void mount(Path source, Path target, long flags) throws IOException {
-        call("mount " + source + " at " + target, (arena, state) -> (int) MOUNT.invokeExact(
-                state,
-                arena.allocateFrom(source.toString()),
-                arena.allocateFrom(target.toString()),
-                MemorySegment.NULL,
-                flags,
-                MemorySegment.NULL));
-    }
-
-    @FunctionalInterface
-    private interface MountCall {
-        int make(Arena arena, MemorySegment state) throws Throwable;
-    }
-
-    private static void call(String action, MountCall call) throws IOException {
-        int errno;
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-            errno = call.make(arena, state) == 0 ? 0 : state.get(JAVA_INT, ERRNO_OFFSET);
-        } catch (Throwable impossible) {
-            throw new IllegalStateException("cannot " + action, impossible);
+            long from = arena.allocateFrom(source.toString()).address();
+            long point = arena.allocateFrom(target.toString()).address();
+            require(NativeCalls.call(SystemCall.MOUNT, from, point, 0, flags), "mount " + source + " at " + target);
         }
-        if (errno != 0) {
-            throw new IOException("cannot " + action + ": " + describe(errno));
+    }
+
+    private static void require(long result, String action) throws IOException {
+        if (result < 0) {
+            throw new IOException("cannot " + action + ": " + describe((int) -result));
         }
     }
 
@@ -162,12 +138,5 @@ record BindMounts(Path scratch) {
             case 16 -> "it is in use";
             default -> "errno " + errno;
         };
-    }
-
-    @SuppressWarnings("restricted") // Java has no other way to mount, and an image need not have mount(8)
-    private static MethodHandle function(String name, FunctionDescriptor shape) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name), shape, Linker.Option.captureCallState("errno"));
     }
 }
