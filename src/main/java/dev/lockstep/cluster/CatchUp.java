@@ -1,12 +1,10 @@
 package dev.lockstep.cluster;
 
 import dev.lockstep.consensus.Consensus;
+import dev.lockstep.periodic.Futures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /// Finds out when this node has every entry that the cluster had committed when it started. Until then the node
@@ -46,11 +44,11 @@ public final class CatchUp {
     /// @return the pause before the next round; empty once the node has caught up
     public Optional<Duration> round() throws InterruptedException {
         if (logIndex < 0) {
-            try {
-                logIndex = consensus.readIndex().get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException notYet) {
+            Optional<Long> answer = Futures.tryAwait(consensus.readIndex(), ANSWER_TIMEOUT);
+            if (answer.isEmpty()) {
                 return Optional.of(RETRY);
             }
+            logIndex = answer.get();
         }
         if (!has(logIndex)) {
             return Optional.of(LOOK);

@@ -6,6 +6,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.NodeHome;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
@@ -94,7 +95,7 @@ public final class Founding {
             try {
                 answers.put(
                         one.getKey(),
-                        PeerHello.decode(PeerCalls.await(one.getValue(), CALL_TIMEOUT.multipliedBy(2))
+                        PeerHello.decode(Futures.await(one.getValue(), CALL_TIMEOUT.multipliedBy(2))
                                 .toUtf8()));
             } catch (IOException unreachable) {
                 // It is missing among the answers and reported as such.
@@ -287,7 +288,7 @@ public final class Founding {
 
     private boolean handOut(FoundingRecord record, Member to) throws InterruptedException {
         try {
-            PeerCalls.await(
+            Futures.await(
                     calls.call(
                             Target.at(to.address()), FoundingAnswers.RECORD, Bytes.utf8(record.encode()), CALL_TIMEOUT),
                     CALL_TIMEOUT.multipliedBy(2));

@@ -22,6 +22,7 @@ import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -234,7 +235,7 @@ public final class JoinAnswers implements PeerCalls.Service {
         List<String> reasons = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
             try {
-                PeerCalls.await(answers.get(i), HERE_TIMEOUT);
+                Futures.await(answers.get(i), HERE_TIMEOUT);
                 return addresses.get(i);
             } catch (IOException unreachable) {
                 reasons.add(String.valueOf(unreachable.getMessage()));

@@ -8,6 +8,7 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -84,7 +85,7 @@ public final class KnownMembers implements Predicate<StoreId> {
 
     private void ask(Member member) throws InterruptedException {
         try {
-            Bytes answer = PeerCalls.await(calls.call(Target.of(member), LIST, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT);
+            Bytes answer = Futures.await(calls.call(Target.of(member), LIST, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT);
             Wire.MembersAnswer list = Messages.decode(Wire.MembersAnswer.parser(), answer);
             if (list.getLogIndex() > newer.logIndex()) {
                 newer = new Newer(

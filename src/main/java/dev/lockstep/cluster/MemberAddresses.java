@@ -8,6 +8,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.periodic.Periodic;
 import dev.lockstep.state.CheckedFile;
 import dev.lockstep.state.DurableFiles;
@@ -166,7 +167,7 @@ public final class MemberAddresses {
     private boolean send(NodeId self, NodeId member, PeerQuestions questions, Bytes now)
             throws RemovedFromCluster, InterruptedException {
         try {
-            take(PeerCalls.await(questions.call(member, EXCHANGE, now, CALL_TIMEOUT), CALL_TIMEOUT));
+            take(Futures.await(questions.call(member, EXCHANGE, now, CALL_TIMEOUT), CALL_TIMEOUT));
             return true;
         } catch (IOException unheard) {
             // A member that lags behind may not have this node in its list yet.
@@ -182,7 +183,7 @@ public final class MemberAddresses {
         try {
             Bytes name = Bytes.utf8(self.value());
             return Boolean.parseBoolean(
-                    PeerCalls.await(questions.call(member, JoinAnswers.REMOVED, name, CALL_TIMEOUT), CALL_TIMEOUT)
+                    Futures.await(questions.call(member, JoinAnswers.REMOVED, name, CALL_TIMEOUT), CALL_TIMEOUT)
                             .toUtf8());
         } catch (IOException unknown) {
             return false;

@@ -7,11 +7,11 @@ import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.consensus.MemberList;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -194,7 +194,7 @@ public final class Members implements FoundingAnswers.MemberView {
     /// Waits for the other servers to copy the contents of a voter.
     private List<String> prepare(Member leaving, Predicate<Departure> isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
-        long logIndex = patiently(() -> PeerCalls.await(consensus.readIndex(), CHANGE_TIMEOUT));
+        long logIndex = patiently(() -> Futures.await(consensus.readIndex(), CHANGE_TIMEOUT));
         long beganNanos = System.nanoTime();
         while (true) {
             Departure departure = Departure.survey(consensus.members(), leaving, logIndex, survey);
@@ -233,7 +233,7 @@ public final class Members implements FoundingAnswers.MemberView {
         for (Member next : servers()) {
             if (!next.equals(leaving)) {
                 try {
-                    PeerCalls.await(consensus.transferLeadership(next), CHANGE_TIMEOUT);
+                    Futures.await(consensus.transferLeadership(next), CHANGE_TIMEOUT);
                     return;
                 } catch (IOException refused) {
                     // Without a transfer, an election follows.
@@ -315,7 +315,7 @@ public final class Members implements FoundingAnswers.MemberView {
         if (isReader(to)) {
             throw new IOException(to + " is a reader, and never leads: name a server");
         }
-        PeerCalls.await(consensus.transferLeadership(required(to)), CHANGE_TIMEOUT);
+        Futures.await(consensus.transferLeadership(required(to)), CHANGE_TIMEOUT);
     }
 
     public boolean isReader(NodeId node) {
@@ -342,12 +342,12 @@ public final class Members implements FoundingAnswers.MemberView {
 
     /// Returns once this node's catalog has every commit from before the call.
     void catchUp() throws IOException, InterruptedException {
-        awaitApplied(patiently(() -> PeerCalls.await(consensus.readIndex(), READ_TIMEOUT)));
+        awaitApplied(patiently(() -> Futures.await(consensus.readIndex(), READ_TIMEOUT)));
     }
 
     /// Returns once this node's catalog has applied the command. Retries during an election.
     void decide(Command command) throws IOException, InterruptedException {
-        awaitApplied(patiently(() -> PeerCalls.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
+        awaitApplied(patiently(() -> Futures.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
     }
 
     private void awaitApplied(long logIndex) throws InterruptedException {
@@ -357,7 +357,7 @@ public final class Members implements FoundingAnswers.MemberView {
     }
 
     void change(MemberChange change) throws IOException, InterruptedException {
-        patiently(() -> PeerCalls.await(consensus.change(change), CHANGE_TIMEOUT));
+        patiently(() -> Futures.await(consensus.change(change), CHANGE_TIMEOUT));
     }
 
     @FunctionalInterface

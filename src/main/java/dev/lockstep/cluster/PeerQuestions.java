@@ -5,6 +5,7 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +60,7 @@ public final class PeerQuestions {
     /// Whether a member reports that it has no uncommitted change.
     public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
         Wire.NodeReport report = Messages.decode(
-                Wire.NodeReport.parser(), PeerCalls.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
+                Wire.NodeReport.parser(), Futures.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
         return report.getPending() == 0 && !report.getIsFindingMore();
     }
 
@@ -106,8 +106,8 @@ public final class PeerQuestions {
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one :
                 askAll(method, request, timeout).entrySet()) {
             try {
-                answers.put(one.getKey(), one.getValue().get());
-            } catch (ExecutionException unreachable) {
+                answers.put(one.getKey(), Futures.get(one.getValue()));
+            } catch (IOException unreachable) {
                 log.atDebug().addKeyValue("peer", one.getKey()).log("no answer");
             }
         }

@@ -8,6 +8,7 @@ import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import java.io.IOException;
 import java.time.Duration;
@@ -116,7 +117,7 @@ public final class Promotion {
                 .build());
         for (Target member : asked) {
             try {
-                PeerCalls.await(calls.call(member, method, request, CHANGE_TIMEOUT), CHANGE_TIMEOUT);
+                Futures.await(calls.call(member, method, request, CHANGE_TIMEOUT), CHANGE_TIMEOUT);
                 return;
             } catch (IOException notNow) {
                 tellOnce("not admitted by " + member.address() + " yet: " + notNow.getMessage());

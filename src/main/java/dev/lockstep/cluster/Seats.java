@@ -7,6 +7,7 @@ import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,7 +68,7 @@ public final class Seats {
                     .filter(one -> one.node().equals(consensus.status().leader()))
                     .findFirst();
             if (leader.isPresent() && isAnyFree(now) && applicant.hasJoined()) {
-                var _ = PeerCalls.await(
+                var _ = Futures.await(
                         calls.call(PeerCalls.Target.of(leader.get()), ASK, Bytes.EMPTY, CHANGE_TIMEOUT),
                         CHANGE_TIMEOUT);
             }
@@ -80,7 +81,7 @@ public final class Seats {
     /// Answers [#ASK].
     public Bytes answer(StoreId caller) throws IOException {
         try {
-            var _ = PeerCalls.await(give(caller), CHANGE_TIMEOUT);
+            var _ = Futures.await(give(caller), CHANGE_TIMEOUT);
             return Bytes.EMPTY;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

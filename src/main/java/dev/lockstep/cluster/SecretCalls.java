@@ -5,6 +5,7 @@ import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,7 +34,7 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
 
     /// The node that listens at an address.
     Target find(Address address) throws IOException, InterruptedException {
-        Bytes key = PeerCalls.await(calls.call(Target.anybodyAt(address), KEY, Bytes.EMPTY, TIMEOUT), TIMEOUT);
+        Bytes key = Futures.await(calls.call(Target.anybodyAt(address), KEY, Bytes.EMPTY, TIMEOUT), TIMEOUT);
         try {
             StoreId store = new StoreId(key.toUtf8());
             if (store.isKey() && !store.equals(Target.ANYBODY)) {
@@ -47,7 +48,7 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
 
     Bytes call(Target peer, String method, Bytes request, Duration timeout) throws IOException, InterruptedException {
         StoreId other = peer.store().orElseThrow();
-        Bytes answer = PeerCalls.await(calls.call(peer, method, secret.prove(request, self, other), timeout), timeout);
+        Bytes answer = Futures.await(calls.call(peer, method, secret.prove(request, self, other), timeout), timeout);
         try {
             return secret.check(answer, other, self);
         } catch (IllegalArgumentException | PeerCalls.Refused unproven) {

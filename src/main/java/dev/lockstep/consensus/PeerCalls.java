@@ -7,13 +7,8 @@ import dev.lockstep.model.Member;
 import dev.lockstep.model.StoreId;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Calls between nodes that do not enter the log, for example to found a cluster or to fetch contents. They use
 /// the same port as the log.
@@ -58,23 +53,6 @@ public interface PeerCalls extends AutoCloseable {
     /// no byte of any answer of the peer for `silenceMax`. Calls to a far peer are compressed.
     default CompletableFuture<Bytes> carry(Member peer, String method, Bytes request, Duration silenceMax) {
         return call(Target.of(peer), method, request, silenceMax);
-    }
-
-    /// Blocks until the answer is there.
-    ///
-    /// @throws IOException if the call failed or took too long; the message gives the reason
-    static <T> T await(CompletableFuture<T> answer, Duration timeout) throws IOException, InterruptedException {
-        try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException failed) {
-            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
-            while (cause instanceof CompletionException && cause.getCause() != null) {
-                cause = cause.getCause();
-            }
-            throw new IOException(String.valueOf(cause.getMessage()), failed);
-        } catch (TimeoutException late) {
-            throw new IOException("not done in " + timeout.toSeconds() + " s", late);
-        }
     }
 
     @Override

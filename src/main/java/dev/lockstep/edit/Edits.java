@@ -13,6 +13,7 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
@@ -23,9 +24,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -188,8 +186,8 @@ public final class Edits {
             long deadline)
             throws IOException, InterruptedException {
         try {
-            Optional<WriteResult> result = await(
-                            replica.propose(intent.paths(), intent.change(), inline, person), deadline)
+            Optional<WriteResult> result = Futures.get(
+                            replica.propose(intent.paths(), intent.change(), inline, person), left(deadline))
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
                     ? Optional.of(new WriteResult.Refused(intent.paths().getFirst() + " is being changed all the time"))
@@ -205,8 +203,8 @@ public final class Edits {
     /// @return false if that failed; the staged copy is then in history
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
-            await(transfer.fetch(file, Optional.of(path)), deadline);
-            await(transfer.makeDurable(file, Optional.of(path)), deadline);
+            Futures.get(transfer.fetch(file, Optional.of(path)), left(deadline));
+            Futures.get(transfer.makeDurable(file, Optional.of(path)), left(deadline));
             return true;
         } catch (IOException | TimeoutException unheard) {
             store.stagedToHistory(file.digest());
@@ -214,13 +212,8 @@ public final class Edits {
         }
     }
 
-    static <T> T await(CompletableFuture<T> future, long deadline)
-            throws IOException, InterruptedException, TimeoutException {
-        try {
-            return future.get(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException failure) {
-            throw new IOException(String.valueOf(failure.getMessage()), failure);
-        }
+    private static Duration left(long deadline) {
+        return Duration.ofNanos(deadline - System.nanoTime());
     }
 
     // --- places ---

@@ -7,6 +7,7 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import java.io.IOException;
@@ -15,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Ends the replication of ignored paths. Every node keeps its files, and no longer synchronizes them.
@@ -67,12 +66,11 @@ public final class Forgetter {
         long accepted = 0;
         for (CompletableFuture<Optional<Outcome>> proposal : proposals) {
             try {
-                long nanos = Math.max(0, deadline - System.nanoTime());
-                Optional<Outcome> outcome = proposal.get(nanos, TimeUnit.NANOSECONDS);
+                Optional<Outcome> outcome = Futures.get(proposal, Duration.ofNanos(deadline - System.nanoTime()));
                 accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
             } catch (TimeoutException late) {
                 throw new IOException("not decided in time; it may still take effect", late);
-            } catch (ExecutionException failed) {
+            } catch (IOException failed) {
                 throw new IOException("could not be proposed", failed);
             }
         }

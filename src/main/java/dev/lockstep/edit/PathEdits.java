@@ -9,6 +9,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.query.FolderHistory;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -130,10 +130,8 @@ public final class PathEdits {
         WriteResult result = new WriteResult.Done(paths.getFirst(), Optional.empty(), false);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<WriteResult> part : threads.invokeAll(parts)) {
-                result = result instanceof WriteResult.Done ? part.get() : result;
+                result = result instanceof WriteResult.Done ? Futures.get(part) : result;
             }
-        } catch (ExecutionException failure) {
-            throw new IOException(String.valueOf(failure.getMessage()), failure);
         }
         return result;
     }

@@ -1,9 +1,9 @@
 package dev.lockstep.node;
 
 import dev.lockstep.cluster.Departure;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.retention.HistoryKeeper;
 import dev.lockstep.retention.HolderCount;
 import dev.lockstep.transfer.ContentSearch;
@@ -36,7 +36,7 @@ public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, His
         try {
             Bytes answer = server.equals(self)
                     ? serve(request)
-                    : PeerCalls.await(link.call(server, WITHOUT, request, TIMEOUT), TIMEOUT);
+                    : Futures.await(link.call(server, WITHOUT, request, TIMEOUT), TIMEOUT);
             Wire.Holdings one = Messages.decode(Wire.Holdings.parser(), answer);
             return Optional.of(
                     new Departure.Holdings(one.getLogIndex(), one.getFew(), one.getLast(), one.getLastFilesList()));

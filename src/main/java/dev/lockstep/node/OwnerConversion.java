@@ -10,6 +10,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.owners.Owners;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.replica.FolderReplica;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,9 +20,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Gives the entries from before the agreement on numbers the owners and bits that they have on this node. Any thread.
 public final class OwnerConversion {
@@ -93,9 +91,8 @@ public final class OwnerConversion {
 
     private static long accepted(List<CompletableFuture<Boolean>> results) throws IOException, InterruptedException {
         try {
-            CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                    .get(PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (TimeoutException | ExecutionException undecided) {
+            Futures.await(CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)), PAGE_TIMEOUT);
+        } catch (IOException undecided) {
             throw new IOException("not all entries are converted: the cluster did not decide; repeat it", undecided);
         }
         return results.stream().filter(CompletableFuture::join).count();

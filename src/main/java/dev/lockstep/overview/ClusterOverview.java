@@ -9,6 +9,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.MemberFacts.Speed;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.periodic.Periodic;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -256,9 +256,8 @@ public final class ClusterOverview implements AutoCloseable {
 
     private static void awaitAll(List<CompletableFuture<Void>> answers, Duration patience) {
         try {
-            CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                    .get(patience.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException silent) {
+            Futures.await(CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), patience);
+        } catch (IOException silent) {
             // The view shows these members as not answering.
             log.atTrace().log("not all members have answered");
         } catch (InterruptedException interrupted) {

@@ -1,5 +1,5 @@
-/// Background work that repeats. In: a round of work and its pauses. Out: a [dev.lockstep.periodic.Defect], if a
-/// round throws.
+/// Work that repeats or waits: background loops, polling, retries and futures. In: a round of work or a condition,
+/// and the times. Out: the result, or a [dev.lockstep.periodic.Defect] if a loop's round throws.
 @NullMarked
 package dev.lockstep.periodic;
 

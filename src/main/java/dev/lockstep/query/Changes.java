@@ -5,6 +5,7 @@ import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.replica.FolderReplica;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,9 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -271,10 +269,6 @@ public final class Changes {
     }
 
     private Set<EntryId> lacking(Set<EntryId> entries, long logIndex) throws InterruptedException {
-        try {
-            return replica.lacking(entries, logIndex).get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException unanswered) {
-            return entries;
-        }
+        return Futures.tryAwait(replica.lacking(entries, logIndex), ANSWER_MAX).orElse(entries);
     }
 }

@@ -2,11 +2,9 @@ package dev.lockstep.query;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.consensus.Consensus;
+import dev.lockstep.periodic.Futures;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Determines the log index at which the API reads the catalog. A read is linearizable by Raft's ReadIndex: the
 /// leader names its commit index once a majority confirms that it still leads (`LeadershipProof`), and this node
@@ -50,11 +48,9 @@ public final class ReadPoint {
     }
 
     private OptionalLong readIndex() throws InterruptedException {
-        try {
-            return OptionalLong.of(consensus.readIndex().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException unheard) {
-            return OptionalLong.empty();
-        }
+        return Futures.tryAwait(consensus.readIndex(), PATIENCE)
+                .map(OptionalLong::of)
+                .orElse(OptionalLong.empty());
     }
 
     /// The applied index, at once for a local read; otherwise like [#linearizable].

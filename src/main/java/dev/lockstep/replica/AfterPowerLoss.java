@@ -20,12 +20,14 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.transfer.PeerContents;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,9 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -268,13 +267,13 @@ final class AfterPowerLoss {
             if (own != null) {
                 return found;
             }
-            peers.fetch(whole, Optional.empty()).get(FETCH_SECONDS_MAX, TimeUnit.SECONDS);
+            Futures.await(peers.fetch(whole, Optional.empty()), Duration.ofSeconds(FETCH_SECONDS_MAX));
             Optional<HistoryRecord> proven = revision(item, path);
             if (!found.get().isCurrent()) {
                 contents.stagedToHistory(whole.digest());
             }
             return proven;
-        } catch (IOException | ExecutionException | TimeoutException unavailable) {
+        } catch (IOException unavailable) {
             return found;
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

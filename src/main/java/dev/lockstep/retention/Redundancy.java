@@ -8,6 +8,7 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
@@ -20,9 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -246,13 +244,11 @@ public final class Redundancy {
                 return false;
             }
             followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
-            try {
-                return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
-                        && (isLogMoving
-                                || !parts.replica().hasPlaced(appliedIndex).get(FOLLOWING_NANOS, TimeUnit.NANOSECONDS));
-            } catch (ExecutionException | TimeoutException busy) {
-                return false;
-            }
+            return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
+                    && (isLogMoving
+                            || !Futures.tryAwait(
+                                            parts.replica().hasPlaced(appliedIndex), Duration.ofNanos(FOLLOWING_NANOS))
+                                    .orElse(true));
         }
 
         private void take(HistoryRecord line, long nowNanos) throws IOException {

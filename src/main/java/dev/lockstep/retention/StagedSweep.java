@@ -2,6 +2,7 @@ package dev.lockstep.retention;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.model.Digest;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
@@ -14,10 +15,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +67,10 @@ public final class StagedSweep {
             log.atWarn()
                     .addKeyValue("cause", failed.toString())
                     .log("staged contents that nobody needs were not removed");
-        } catch (ExecutionException | TimeoutException busy) {
-            // The next round asks again.
         }
     }
 
-    private void round() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    private void round() throws IOException, InterruptedException {
         List<Digest> staged = store.files().someStaged(CONTENTS_MAX);
         List<Digest> begun = store.partialDownloads().list();
         SortedSet<Digest> unneeded = new TreeSet<>(staged);
@@ -82,7 +78,12 @@ public final class StagedSweep {
         boolean isCaughtUp =
                 committed.state() == Future.State.SUCCESS && replica.handledIndex() >= committed.resultNow();
         if (!unneeded.isEmpty()) {
-            unneeded.removeAll(replica.contentsToPlace().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+            var toPlace = Futures.tryAwait(replica.contentsToPlace(), PATIENCE);
+            if (toPlace.isEmpty()) {
+                // The next round asks again.
+                return;
+            }
+            unneeded.removeAll(toPlace.get());
         }
         age(unneeded);
         if (isCaughtUp) {

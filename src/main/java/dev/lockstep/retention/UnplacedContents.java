@@ -3,16 +3,15 @@ package dev.lockstep.retention;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.transfer.Holders;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Counts the holders of the current contents that this node has yet to place. A server that has placed an entry holds
 /// its content, so these are all current contents that it lacks. For one thread.
@@ -57,14 +56,10 @@ final class UnplacedContents {
         }
         long handledIndex = parts.replica().handledIndex();
         try {
-            Map<Digest, Entry> toPlace = parts.replica().toPlace().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Map<Digest, Entry> toPlace = Futures.await(parts.replica().toPlace(), PATIENCE);
             // While its deletions are halted, a server lacks files that it does not place.
             boolean isWhole = !isUrgent
-                    || parts.replica()
-                                    .status()
-                                    .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                                    .deletionsHalted()
-                            == null;
+                    || Futures.await(parts.replica().status(), PATIENCE).deletionsHalted() == null;
             List<Digest> waiting = toPlace.keySet().stream()
                     .filter(one -> isUrgent || lacking.contains(one))
                     .toList();
@@ -76,7 +71,7 @@ final class UnplacedContents {
             boolean isCertain = judge(toPlace, asked) && asked.size() == waiting.size();
             logIndex = isWhole && isCertain ? handledIndex : logIndex;
             lacking = toPlace.keySet();
-        } catch (ExecutionException | TimeoutException busy) {
+        } catch (IOException busy) {
             // The last count stays.
         }
         endedNanos = parts.clock().getAsLong();

@@ -10,17 +10,17 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
@@ -33,7 +33,7 @@ final class ContentCalls {
     /// Builds that take streams but no batches answer with no bytes.
     private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
 
-    private static final long STAGE_WAIT_MILLIS = 2_000;
+    private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
 
     private final ContentStore store;
     private final SendPermits turns;
@@ -185,12 +185,10 @@ final class ContentCalls {
         CompletableFuture<Void> staged =
                 fetcher.fetch(Transfer.content(stage), Transfer.path(stage), List.of(new NodeId(stage.getOrigin())));
         try {
-            staged.get(STAGE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            Futures.get(staged, STAGE_WAIT);
             return stageAnswer(stage, true);
         } catch (TimeoutException working) {
             return stageAnswer(stage, false);
-        } catch (ExecutionException failure) {
-            throw new IOException(String.valueOf(failure.getMessage()), failure);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("stopping", interrupted);

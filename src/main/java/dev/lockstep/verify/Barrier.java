@@ -2,12 +2,12 @@ package dev.lockstep.verify;
 
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.consensus.Consensus;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.replica.AwaitedPaths;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
@@ -84,11 +84,11 @@ public final class Barrier {
     public SyncReport sync(Reach reach, boolean rescan, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
-            PeerCalls.await(watcher.drain(), left(deadline));
-            PeerCalls.await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
+            Futures.await(watcher.drain(), left(deadline));
+            Futures.await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
             long logIndex = readIndex(deadline);
             List<String> unsettled = new ArrayList<>();
-            ReplicaStatus status = PeerCalls.await(replica.status(), left(deadline));
+            ReplicaStatus status = Futures.await(replica.status(), left(deadline));
             status.unreadable().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
             if (status.deletionsHalted() != null) {
                 unsettled.add("deletions: " + status.deletionsHalted());
@@ -155,7 +155,7 @@ public final class Barrier {
 
         private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
             try {
-                PeerCalls.await(step, left(deadline));
+                Futures.await(step, left(deadline));
                 return true;
             } catch (IOException late) {
                 return false;
@@ -183,7 +183,7 @@ public final class Barrier {
     private long readIndex(long deadline) throws IOException, InterruptedException {
         while (true) {
             try {
-                return PeerCalls.await(consensus.readIndex(), left(deadline));
+                return Futures.await(consensus.readIndex(), left(deadline));
             } catch (IOException unanswered) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IOException("no majority of the nodes answers", unanswered);
@@ -261,7 +261,7 @@ public final class Barrier {
         CompletableFuture<Bytes> answer = first;
         while (true) {
             try {
-                return PeerCalls.await(answer, left(deadline).plusSeconds(1));
+                return Futures.await(answer, left(deadline).plusSeconds(1));
             } catch (IOException unreachable) {
                 if (left(deadline).toMillis() <= CALL_AGAIN_MILLIS) {
                     throw unreachable;
@@ -320,7 +320,7 @@ public final class Barrier {
             throws InterruptedException {
         CompletableFuture<List<Problem>> placed = replica.placed(logIndex, entries);
         try {
-            return new PlacedResult(Optional.empty(), PeerCalls.await(placed, timeout));
+            return new PlacedResult(Optional.empty(), Futures.await(placed, timeout));
         } catch (IOException late) {
             placed.cancel(false);
             ReplicaStatus status = replica.status().join();

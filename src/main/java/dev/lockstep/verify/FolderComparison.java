@@ -3,13 +3,13 @@ package dev.lockstep.verify;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -49,8 +49,8 @@ public final class FolderComparison {
         Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, timeout.plusSeconds(1));
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
             try {
-                trees.add(decode(one.getValue().get()));
-            } catch (ExecutionException | IOException unreachable) {
+                trees.add(decode(Futures.get(one.getValue())));
+            } catch (IOException unreachable) {
                 unreached.add(one.getKey() + ": " + unreachable.getMessage());
             }
         }

@@ -3,10 +3,10 @@ package dev.lockstep.verify;
 import static dev.lockstep.verify.Barrier.left;
 
 import dev.lockstep.cluster.PeerQuestions;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,7 +120,7 @@ public final class Gathering {
             throws InterruptedException {
         for (CompletableFuture<Bytes> answer = first; ; answer = ask(peer, order)) {
             try {
-                return PeerCalls.await(answer, left(order.deadline()).plus(ANSWER_MAX))
+                return Futures.await(answer, left(order.deadline()).plus(ANSWER_MAX))
                         .toUtf8()
                         .lines()
                         .toList();

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -138,6 +139,18 @@ class ArchitectureTest {
                                 .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))
                         .map(JavaClass::getSimpleName))
                 .containsExactly("MemberChanges");
+    }
+
+    /// The exceptions turn the cause of a failure, or one failure among several, into an outcome of their own.
+    @Test
+    void oneClassAwaitsFutures() {
+        assertThat(written()
+                        .filter(type -> type.getCodeUnits().stream()
+                                .flatMap(code -> code.getTryCatchBlocks().stream())
+                                .flatMap(block -> block.getCaughtThrowables().stream())
+                                .anyMatch(caught -> caught.isEquivalentTo(ExecutionException.class)))
+                        .map(JavaClass::getSimpleName))
+                .containsOnly("Futures", "LineTrial", "Pruner", "RatisConsensus", "Run", "VolumeDriver");
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.lockstep.model.Retention;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.Tuning;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.NodeHome;
 import dev.lockstep.state.StartRefused;
@@ -33,7 +34,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -74,13 +74,13 @@ public final class TrainCommand implements Callable<Integer> {
                 }
             }
             return ExitCode.OK;
-        } catch (IOException | StartRefused | ExecutionException failed) {
+        } catch (IOException | StartRefused failed) {
             System.err.println("lockstep: training failed: " + failed.getMessage());
             return ExitCode.FAILED;
         }
     }
 
-    private void runIn(Path home) throws IOException, StartRefused, ExecutionException, InterruptedException {
+    private void runIn(Path home) throws IOException, StartRefused, InterruptedException {
         startNodes(home);
         try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, nodes.getFirst())) {
             ApiClient client = ApiClient.connect(api.address().toString(), home, null);
@@ -155,8 +155,7 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    private void startNodes(Path home)
-            throws IOException, InvalidConfiguration, ExecutionException, InterruptedException {
+    private void startNodes(Path home) throws IOException, InvalidConfiguration, InterruptedException {
         SortedMap<NodeId, Address> peers = new TreeMap<>();
         for (int i = 1; i <= NODES; i++) {
             peers.put(new NodeId("node" + i), new Address("127.0.0.1", LocalNodes.freePort()));
@@ -171,7 +170,7 @@ public final class TrainCommand implements Callable<Integer> {
                 started.add(starting.submit(() -> start(config)));
             }
             for (Future<Node> one : started) {
-                nodes.add(one.get());
+                nodes.add(Futures.get(one));
             }
         }
     }

@@ -9,6 +9,7 @@ import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.cli.text.ProgressLine;
 import dev.lockstep.edit.Conflict;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -133,10 +133,10 @@ public final class ConflictsCommand implements Callable<Integer> {
                     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
                 List<String> refusals = new ArrayList<>();
                 for (Future<Optional<String>> call : threads.invokeAll(calls)) {
-                    call.get().ifPresent(refusals::add);
+                    Futures.get(call).ifPresent(refusals::add);
                 }
                 return refusals;
-            } catch (ExecutionException failed) {
+            } catch (IOException failed) {
                 throw new IOException("the node has stopped answering: repeat this command", failed);
             }
         }

@@ -1,18 +1,17 @@
 package dev.lockstep.cli.server;
 
 import dev.lockstep.cluster.OwnAddress;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.InvalidConfiguration;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.spi.InetAddressResolver;
 import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /// Answers [InetAddress#getLocalHost()] without waiting for DNS. Libraries call it only to name the process, and a
@@ -46,9 +45,7 @@ public final class OwnNameResolver extends InetAddressResolverProvider {
         FutureTask<List<InetAddress>> found = new FutureTask<>(lookup);
         Thread.ofPlatform().daemon().name("own-name").start(found);
         try {
-            return found.get(LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException unknown) {
-            return List.of(inNetwork());
+            return Futures.tryAwait(found, Duration.ofMillis(LOOKUP_MILLIS_MAX)).orElseGet(() -> List.of(inNetwork()));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return List.of(inNetwork());

@@ -3,6 +3,7 @@ package dev.lockstep.consensus.ratis;
 import dev.lockstep.consensus.transport.Frame;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.io.IOException;
@@ -11,10 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the proposals of a node in order on their way to the leader, although their calls run in parallel.
@@ -83,8 +81,8 @@ final class ProposalOrder {
 
     private void awaitTurn(long ofStream, long number) throws IOException, InterruptedException {
         try {
-            var _ = turn(ofStream, number).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException missing) {
+            Futures.await(turn(ofStream, number), PATIENCE);
+        } catch (IOException missing) {
             throw new IOException("an earlier proposal is missing", missing);
         }
     }

@@ -2,12 +2,12 @@ package dev.lockstep.consensus.ratis;
 
 import dev.lockstep.consensus.ReplicatedState;
 import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
@@ -92,14 +92,14 @@ final class SnapshotWriter {
             files.sync(unfinished);
             FailPoint.SNAPSHOT_WRITTEN.reach();
             MD5Hash digest = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
-            state.syncPoint(applied.getIndex()).get();
+            Futures.get(state.syncPoint(applied.getIndex()));
             FailPoint.SNAPSHOT_SYNCED.reach();
             MD5FileUtil.saveMD5File(target.toFile(), digest);
             FailPoint.SNAPSHOT_SUMMED.reach();
             files.place(unfinished, target);
             FailPoint.SNAPSHOT_NAMED.reach();
             written = new SingleFileSnapshotInfo(new FileInfo(target, digest), applied);
-        } catch (IOException | ExecutionException failure) {
+        } catch (IOException failure) {
             log.atWarn().addKeyValue("cause", failure.toString()).log("snapshot failed; the log is not compacted");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -3,7 +3,6 @@ package dev.lockstep.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.AddressBook;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.ConfirmedEntries.End;
 import dev.lockstep.consensus.transport.PeerPort;
@@ -11,6 +10,7 @@ import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ final class ConfirmedEntriesIT {
         LongStream.of(numbers).forEach(answer::putLong);
         otherPort.serve(ConfirmedEntries.LOG_END, (_, _, _) -> Bytes.wrap(answer.array()));
         // Connects; on a busy machine that may take longer than the questions wait.
-        PeerCalls.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
+        Futures.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
     @Test

@@ -10,7 +10,6 @@ import dev.lockstep.cluster.MadeKeys;
 import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.ConsensusStatus;
 import dev.lockstep.consensus.NodeKey;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.transport.Gate;
 import dev.lockstep.consensus.transport.MemberUri;
@@ -21,6 +20,7 @@ import dev.lockstep.consensus.transport.RaftMembers;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,7 +148,7 @@ final class GateIT {
     }
 
     private static Bytes call(PeerPort port, Member to, String method) throws IOException, InterruptedException {
-        return PeerCalls.await(port.call(Target.of(to), method, Bytes.EMPTY, PATIENCE), PATIENCE);
+        return Futures.await(port.call(Target.of(to), method, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
     /// A connection to the log of a server.

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.consensus.AddressBook;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.RatisCluster;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Futures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -63,8 +63,8 @@ final class PeerPortIT {
             });
             called.listen();
             Target target = Target.of(members.getLast());
-            assertThatThrownBy(() -> PeerCalls.await(
-                            caller.call(target, "silent", Bytes.EMPTY, Duration.ofMillis(100)), PATIENCE))
+            assertThatThrownBy(() ->
+                            Futures.await(caller.call(target, "silent", Bytes.EMPTY, Duration.ofMillis(100)), PATIENCE))
                     .hasMessage(members.getLast().address() + ": no answer in time");
         } finally {
             end.countDown();
@@ -121,6 +121,6 @@ final class PeerPortIT {
     }
 
     private static Bytes ask(PeerPort caller, Member called) throws IOException, InterruptedException {
-        return PeerCalls.await(caller.call(Target.of(called), "echo", Bytes.utf8("hello"), PATIENCE), PATIENCE);
+        return Futures.await(caller.call(Target.of(called), "echo", Bytes.utf8("hello"), PATIENCE), PATIENCE);
     }
 }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.cluster.MadeKeys;
 import dev.lockstep.consensus.AddressBook;
 import dev.lockstep.consensus.NodeKey;
-import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.ratis.RatisCluster;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.stream.Stream;
 import java.io.IOException;
 import java.net.Socket;
@@ -136,6 +136,6 @@ final class PeerStreamsIT {
     }
 
     private static Bytes ask(PeerPort caller, Member called) throws IOException, InterruptedException {
-        return PeerCalls.await(caller.call(Target.of(called), "echo", Bytes.utf8("hello"), PATIENCE), PATIENCE);
+        return Futures.await(caller.call(Target.of(called), "echo", Bytes.utf8("hello"), PATIENCE), PATIENCE);
     }
 }
