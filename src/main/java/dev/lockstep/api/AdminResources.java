@@ -6,6 +6,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.OwnerConversion;
 import dev.lockstep.overview.ClusterOverview;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.verify.Barrier;
 import dev.lockstep.verify.DeepState;
@@ -72,10 +73,7 @@ final class AdminResources {
     void restoreMissing(ApiCall call) throws IOException, InterruptedException {
         call.perform(() -> {
             node.restoreMissing();
-            long begun = System.nanoTime();
-            while (node.status().missing() > 0 && System.nanoTime() - begun < SCAN_MAX.toNanos()) {
-                Thread.sleep(ASK_AGAIN);
-            }
+            Polling.every(ASK_AGAIN).atMost(SCAN_MAX).until(() -> node.status().missing() == 0);
         });
     }
 

@@ -6,10 +6,10 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Node;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.verify.PlacedResult;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class PlacedResource {
         }
         long deadline = System.nanoTime()
                 + TimeUnit.SECONDS.toNanos(call.number("wait", 0, 0, ChangeResources.WAIT_SECONDS_MAX));
-        Optional<String> missing = node.queries().progress().await(index, left(deadline))
+        Optional<String> missing = node.queries().progress().await(index, Polling.left(deadline))
                 ? missing(call, index, paths.isEmpty() ? List.of(RelativePath.ROOT) : paths, deadline)
                 : Optional.of(node.id() + " has the log up to "
                         + node.queries().changes().known().last() + " of " + index);
@@ -62,12 +62,12 @@ final class PlacedResource {
         Set<EntryId> files = node.read(view -> filesAt(view, paths));
         boolean isStrict = call.isSet("strict");
         while (true) {
-            PlacedResult placement = node.verification().barrier().awaitPlaceable(index, files, left(deadline));
+            PlacedResult placement = node.verification().barrier().awaitPlaceable(index, files, Polling.left(deadline));
             Optional<String> refusal = placement.unplaced().stream()
                     .filter(one -> !files.isEmpty() || (isStrict && (placement.isCut() || concerns(one, paths))))
                     .findFirst()
                     .map(one -> one.path() + ": " + one.reason());
-            if (refusal.isEmpty() || !isStrict || left(deadline).toMillis() < ASK_AGAIN_MILLIS) {
+            if (refusal.isEmpty() || !isStrict || Polling.left(deadline).toMillis() < ASK_AGAIN_MILLIS) {
                 if (!placement.unplaced().isEmpty()) {
                     call.response().setIntHeader(UNPLACED, placement.unplaced().size());
                 }
@@ -96,9 +96,5 @@ final class PlacedResource {
             along.forEach(entry -> entries.add(entry.id()));
         }
         return entries;
-    }
-
-    private static Duration left(long deadline) {
-        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 }

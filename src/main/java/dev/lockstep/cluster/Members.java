@@ -12,6 +12,7 @@ import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -351,32 +353,15 @@ public final class Members implements FoundingAnswers.MemberView {
     }
 
     private void awaitApplied(long logIndex) throws InterruptedException {
-        while (catalog.appliedIndex() < logIndex) {
-            Thread.sleep(APPLY_RETRY);
-        }
+        Polling.every(APPLY_RETRY).until(() -> catalog.appliedIndex() >= logIndex);
     }
 
     void change(MemberChange change) throws IOException, InterruptedException {
         patiently(() -> Futures.await(consensus.change(change), CHANGE_TIMEOUT));
     }
 
-    @FunctionalInterface
-    private interface Try<T extends @org.jspecify.annotations.Nullable Object> {
-        T run() throws IOException, InterruptedException;
-    }
-
-    private static <T extends @org.jspecify.annotations.Nullable Object> T patiently(Try<T> step)
+    private static <T extends @Nullable Object> T patiently(Polling.Attempt<T, IOException> step)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            try {
-                return step.run();
-            } catch (IOException notNow) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw notNow;
-                }
-                Thread.sleep(RETRY);
-            }
-        }
+        return Polling.every(RETRY).atMost(PATIENCE).retry(step);
     }
 }

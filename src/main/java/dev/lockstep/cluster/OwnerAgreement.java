@@ -5,6 +5,7 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.model.Member;
 import dev.lockstep.periodic.Periodic;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -87,12 +88,10 @@ public final class OwnerAgreement {
 
     private void awaitReports() throws InterruptedException {
         Formats formats = members.formats();
-        long beganNanos = System.nanoTime();
-        while (!formats.mayPropose(CommandCodec.OWNER_NUMBERS)
-                && formats.olderThan(CommandCodec.OWNER_NUMBERS).isEmpty()
-                && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
-            Thread.sleep(LOOK);
-        }
+        Polling.every(LOOK)
+                .atMost(PATIENCE)
+                .until(() -> formats.mayPropose(CommandCodec.OWNER_NUMBERS)
+                        || !formats.olderThan(CommandCodec.OWNER_NUMBERS).isEmpty());
     }
 
     private Optional<Duration> ask(Consumer<String> tell) throws InterruptedException {

@@ -14,6 +14,7 @@ import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 /// Makes changes that no scan has found, for one person. Plans each from the current catalog, proposes it with those
 /// revisions as base, and plans again if another change came first. Any thread; blocks.
 public final class Edits {
-    private static final long RETRY_MILLIS = 20;
+    private static final Duration RETRY = Duration.ofMillis(20);
     /// Of a new path. Its missing directories are one commit, whose paths grow with the square of their number.
     private static final int NEW_NAMES_MAX = 256;
 
@@ -149,18 +150,13 @@ public final class Edits {
 
     WriteResult make(Edit edit, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            Optional<WriteResult> result = switch (planOnly(edit)) {
-                case Intent.Settled(WriteResult settled) -> Optional.of(settled);
-                case Intent.Propose intent -> propose(edit, intent, deadline);
-                case Intent.First(RelativePath path, Change change) ->
-                    submit(new Intent.Propose(List.of(path), change), Optional.empty(), Edits::refusal, deadline);
-            };
-            if (result.isPresent()) {
-                return result.get();
-            }
-            Thread.sleep(RETRY_MILLIS);
-        }
+        Polling.Attempt<Optional<WriteResult>, IOException> attempt = () -> switch (planOnly(edit)) {
+            case Intent.Settled(WriteResult settled) -> Optional.of(settled);
+            case Intent.Propose intent -> propose(edit, intent, deadline);
+            case Intent.First(RelativePath path, Change change) ->
+                submit(new Intent.Propose(List.of(path), change), Optional.empty(), Edits::refusal, deadline);
+        };
+        return Polling.every(RETRY).poll(attempt, Optional::isPresent).orElseThrow();
     }
 
     /// @return empty to plan again
@@ -187,7 +183,7 @@ public final class Edits {
             throws IOException, InterruptedException {
         try {
             Optional<WriteResult> result = Futures.get(
-                            replica.propose(intent.paths(), intent.change(), inline, person), left(deadline))
+                            replica.propose(intent.paths(), intent.change(), inline, person), Polling.left(deadline))
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
                     ? Optional.of(new WriteResult.Refused(intent.paths().getFirst() + " is being changed all the time"))
@@ -203,17 +199,13 @@ public final class Edits {
     /// @return false if that failed; the staged copy is then in history
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
-            Futures.get(transfer.fetch(file, Optional.of(path)), left(deadline));
-            Futures.get(transfer.makeDurable(file, Optional.of(path)), left(deadline));
+            Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
+            Futures.get(transfer.makeDurable(file, Optional.of(path)), Polling.left(deadline));
             return true;
         } catch (IOException | TimeoutException unheard) {
             store.stagedToHistory(file.digest());
             return false;
         }
-    }
-
-    private static Duration left(long deadline) {
-        return Duration.ofNanos(deadline - System.nanoTime());
     }
 
     // --- places ---

@@ -8,6 +8,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class Forgetter {
         long accepted = 0;
         for (CompletableFuture<Optional<Outcome>> proposal : proposals) {
             try {
-                Optional<Outcome> outcome = Futures.get(proposal, Duration.ofNanos(deadline - System.nanoTime()));
+                Optional<Outcome> outcome = Futures.get(proposal, Polling.left(deadline));
                 accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
             } catch (TimeoutException late) {
                 throw new IOException("not decided in time; it may still take effect", late);

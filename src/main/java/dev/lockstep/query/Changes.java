@@ -6,6 +6,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.replica.FolderReplica;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,16 +206,12 @@ public final class Changes {
             }
             told = page.last();
             if (!page.isFull()) {
-                if (!progress.await(told + 1, left(deadline))) {
+                if (!progress.await(told + 1, Polling.left(deadline))) {
                     return new Answer.Told(told, List.of());
                 }
                 Thread.sleep(WAKE_MILLIS);
             }
         }
-    }
-
-    private static Duration left(long deadline) {
-        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
     /// Some lines of the journal.

@@ -3,7 +3,9 @@ package dev.lockstep.query;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Determines the log index at which the API reads the catalog. A read is linearizable by Raft's ReadIndex: the
@@ -17,8 +19,8 @@ public final class ReadPoint {
     /// How long to ask again while a new leader is elected.
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
-    private static final long ASK_AGAIN_MILLIS = 50;
-    private static final long LOOK_MILLIS = 2;
+    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+    private static final Duration LOOK = Duration.ofMillis(2);
 
     private final Consensus consensus;
     private final Catalog catalog;
@@ -33,24 +35,13 @@ public final class ReadPoint {
     /// @return the applied index; empty without a quorum
     public OptionalLong linearizable() throws InterruptedException {
         long start = System.nanoTime();
-        OptionalLong index = readIndex();
-        while (index.isEmpty() && System.nanoTime() - start < ELECTION.toNanos()) {
-            Thread.sleep(ASK_AGAIN_MILLIS);
-            index = readIndex();
-        }
-        while (index.isPresent() && catalog.appliedIndex() < index.getAsLong()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                return OptionalLong.empty();
-            }
-            Thread.sleep(LOOK_MILLIS);
-        }
-        return index.isEmpty() ? index : OptionalLong.of(catalog.appliedIndex());
-    }
-
-    private OptionalLong readIndex() throws InterruptedException {
-        return Futures.tryAwait(consensus.readIndex(), PATIENCE)
-                .map(OptionalLong::of)
-                .orElse(OptionalLong.empty());
+        Optional<Long> index = Polling.every(ASK_AGAIN)
+                .atMost(ELECTION)
+                .poll(() -> Futures.tryAwait(consensus.readIndex(), PATIENCE), Optional::isPresent);
+        Polling applying = Polling.every(LOOK).atMost(PATIENCE.minusNanos(System.nanoTime() - start));
+        return index.isPresent() && applying.until(() -> catalog.appliedIndex() >= index.get())
+                ? OptionalLong.of(catalog.appliedIndex())
+                : OptionalLong.empty();
     }
 
     /// The applied index, at once for a local read; otherwise like [#linearizable].

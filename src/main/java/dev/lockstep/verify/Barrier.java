@@ -8,6 +8,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.replica.AwaitedPaths;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.ReplicaStatus;
@@ -39,7 +40,7 @@ public final class Barrier {
     static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
 
     private static final int PATHS_OF_MANY = 3;
-    private static final long ASK_AGAIN_MILLIS = 50;
+    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
     private static final long CALL_AGAIN_MILLIS = 250;
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(2);
     /// The third word of a request [#PLACED], whose answer has more lines then: path and reason of each entry that
@@ -181,15 +182,12 @@ public final class Barrier {
 
     /// Retries until a leader answers: there is none right after a start and during an election.
     private long readIndex(long deadline) throws IOException, InterruptedException {
-        while (true) {
-            try {
-                return Futures.await(consensus.readIndex(), left(deadline));
-            } catch (IOException unanswered) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("no majority of the nodes answers", unanswered);
-                }
-                Thread.sleep(ASK_AGAIN_MILLIS);
-            }
+        try {
+            return Polling.every(ASK_AGAIN)
+                    .atMost(left(deadline))
+                    .retry(() -> Futures.await(consensus.readIndex(), left(deadline)));
+        } catch (IOException unanswered) {
+            throw new IOException("no majority of the nodes answers", unanswered);
         }
     }
 
@@ -300,17 +298,16 @@ public final class Barrier {
     /// @return the reason why the folder lacks commits up to `logIndex`; empty once all are placed
     public Optional<String> awaitPlaced(long logIndex, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            PlacedResult placement = awaitPlaceable(logIndex, Set.of(), left(deadline));
-            if (placement.late().isPresent() || placement.unplaced().isEmpty()) {
-                return placement.late();
-            }
-            if (System.nanoTime() - deadline > 0) {
-                Problem first = placement.unplaced().getFirst();
-                return Optional.of(self + " cannot place " + first.path() + ": " + first.reason());
-            }
-            Thread.sleep(ASK_AGAIN_MILLIS);
-        }
+        PlacedResult placement = Polling.every(ASK_AGAIN)
+                .atMost(timeout)
+                .poll(
+                        () -> awaitPlaceable(logIndex, Set.of(), left(deadline)),
+                        one -> one.late().isPresent() || one.unplaced().isEmpty());
+        return placement
+                .late()
+                .or(() -> placement.unplaced().stream()
+                        .findFirst()
+                        .map(first -> self + " cannot place " + first.path() + ": " + first.reason()));
     }
 
     /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot place.

@@ -3,6 +3,7 @@ package dev.lockstep.verify;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,13 +40,9 @@ public final class DeepVerify {
 
     /// @return the state of every member that answers, once all have finished or the timeout has passed
     List<DeepState> await(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        List<DeepState> states = states();
-        while (states.stream().anyMatch(DeepState::running) && System.nanoTime() - deadline < 0) {
-            Thread.sleep(LOOK_EVERY);
-            states = states();
-        }
-        return states;
+        return Polling.every(LOOK_EVERY)
+                .atMost(timeout)
+                .poll(this::states, states -> states.stream().noneMatch(DeepState::running));
     }
 
     private List<DeepState> states() throws InterruptedException {

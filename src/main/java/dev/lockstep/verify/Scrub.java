@@ -13,6 +13,7 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Defect;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -222,11 +223,10 @@ public final class Scrub implements AutoCloseable {
     }
 
     private void awaitRepair() {
-        long deadline = System.nanoTime() + REPAIR_PATIENCE.toNanos();
         try {
-            while (!isClosed && !progress().isAllRepaired() && System.nanoTime() - deadline < 0) {
-                Thread.sleep(LOOK_EVERY);
-            }
+            Polling.every(LOOK_EVERY)
+                    .atMost(REPAIR_PATIENCE)
+                    .until(() -> isClosed || progress().isAllRepaired());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

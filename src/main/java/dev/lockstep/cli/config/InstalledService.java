@@ -4,6 +4,7 @@ import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.cluster.FolderMarker;
 import dev.lockstep.node.FolderTrial;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.ServiceNotifier;
 import java.io.IOException;
@@ -31,11 +32,6 @@ public final class InstalledService {
     private static final long ASK_AGAIN_MILLIS = 200;
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
     private static final Path INSTALLED = Path.of("/usr/lib/systemd/system", UNIT);
-
-    @FunctionalInterface
-    public interface Probe {
-        boolean holds() throws IOException, InterruptedException;
-    }
 
     private InstalledService() {}
 
@@ -117,7 +113,8 @@ public final class InstalledService {
     ///
     /// @param answers asks the node's API once
     /// @throws IOException if it cannot start; the message has the reason
-    public static void start(NodeConfig config, Probe answers) throws IOException, InterruptedException {
+    public static void start(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
+            throws IOException, InterruptedException {
         own(config);
         LogFormat.tell("starting the service; its log: journalctl -u lockstep");
         try {
@@ -134,8 +131,9 @@ public final class InstalledService {
     }
 
     /// The service counts as started once any of its nodes runs.
-    private static void awaitAnswer(NodeConfig config, Probe answers) throws IOException, InterruptedException {
-        while (!answers.holds()) {
+    private static void awaitAnswer(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
+            throws IOException, InterruptedException {
+        while (!answers.run()) {
             Optional<String> reason = LastWords.of(config.state());
             if (reason.isPresent()) {
                 throw new IOException(reason.get());

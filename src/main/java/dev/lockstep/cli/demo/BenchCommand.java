@@ -3,6 +3,7 @@ package dev.lockstep.cli.demo;
 import dev.lockstep.cli.text.Amount;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.model.Build;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -107,8 +108,9 @@ public final class BenchCommand implements Callable<Integer> {
         System.out.printf("%-30s %24s %24s%n", what, alone, replicated);
     }
 
-    private static void await(Path file, Arrival arrival, long startNanos) throws IOException, InterruptedException {
-        while (!arrival.isSeen()) {
+    private static void await(Path file, Polling.Attempt<Boolean, IOException> isSeen, long startNanos)
+            throws IOException, InterruptedException {
+        while (!isSeen.run()) {
             long waited = System.nanoTime() - startNanos;
             if (waited > ARRIVAL_MAX_NANOS) {
                 throw new IOException(file + " did not arrive");
@@ -116,11 +118,6 @@ public final class BenchCommand implements Callable<Integer> {
             // Polls less often over time, to leave the processor to the nodes.
             TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / 100, 100_000, 10_000_000));
         }
-    }
-
-    @FunctionalInterface
-    private interface Arrival {
-        boolean isSeen() throws IOException;
     }
 
     private byte[] bytes(int size) {

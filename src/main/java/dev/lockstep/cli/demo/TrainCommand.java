@@ -16,6 +16,7 @@ import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.Tuning;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.NodeHome;
 import dev.lockstep.state.StartRefused;
@@ -37,7 +38,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -244,12 +244,8 @@ public final class TrainCommand implements Callable<Integer> {
 
     private static void await(String change, Path path, DirectoryStream.Filter<Path> hasArrived)
             throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + ARRIVAL_MAX.toNanos();
-        while (!hasArrived.accept(path)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException(change + " did not arrive: " + path);
-            }
-            TimeUnit.MICROSECONDS.sleep(200);
+        if (!Polling.every(Duration.ofNanos(200_000)).atMost(ARRIVAL_MAX).until(() -> hasArrived.accept(path))) {
+            throw new IOException(change + " did not arrive: " + path);
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.cli.text.ShellWord;
 import dev.lockstep.overview.ClusterView;
 import dev.lockstep.overview.OfferedPlace;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,14 +37,11 @@ public final class PlaceOffers {
 
     /// Prints the offers of a node that has just been started. A failure does not end the command, or the node.
     public static void afterStart(ApiClient node) throws InterruptedException {
-        long begun = System.nanoTime();
         try {
-            PlaceOffers offers = of(node);
-            while (!offers.hasHeardOthers() && System.nanoTime() - begun < START_MAX.toNanos()) {
-                Thread.sleep(ASK_AGAIN);
-                offers = of(node);
-            }
-            offers.tellOffers();
+            Polling.every(ASK_AGAIN)
+                    .atMost(START_MAX)
+                    .poll(() -> of(node), PlaceOffers::hasHeardOthers)
+                    .tellOffers();
         } catch (IOException unknown) {
             LogFormat.tell("`lockstep place` lists the places of other servers, which are not known yet: "
                     + unknown.getMessage());

@@ -9,6 +9,7 @@ import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
 import dev.lockstep.node.NodeStatus;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.Places;
 import dev.lockstep.verify.PathProblem;
 import dev.lockstep.verify.SyncReport;
@@ -89,10 +90,7 @@ final class PlaceNode {
         requireComplete(place, List.of(place.point()));
         client.post("/v1/disks/" + PathArgument.encode(name(place)), new RequestBodies.Empty(), SYNC_MAX)
                 .as(Responses.Done.class);
-        long begun = System.nanoTime();
-        while (client.status().toPlace() > 0 && System.nanoTime() - begun < BACKOFF_MAX.toNanos()) {
-            Thread.sleep(ASK_AGAIN);
-        }
+        Polling.every(ASK_AGAIN).atMost(BACKOFF_MAX).until(() -> client.status().toPlace() == 0);
         settle().unsettled().forEach(line -> LogFormat.tell("not settled: " + line));
     }
 

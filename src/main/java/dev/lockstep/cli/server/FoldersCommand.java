@@ -12,6 +12,7 @@ import dev.lockstep.cli.health.FolderSummary;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.Places;
@@ -134,11 +135,9 @@ public final class FoldersCommand implements Callable<Integer> {
                 ApiClient node = node(file);
                 wanted.turnOff(node != null && isAlone(node));
             }
-            for (long begun = System.nanoTime(); isRunning(file); Thread.sleep(ASK_AGAIN)) {
-                if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-                    throw new IOException("the node of " + folder + " still runs; if it is an older build, restart the"
-                            + " service or `lockstep node`, then repeat this command");
-                }
+            if (!Polling.every(ASK_AGAIN).atMost(WAIT_MAX).until(() -> !isRunning(file))) {
+                throw new IOException("the node of " + folder + " still runs; if it is an older build, restart the"
+                        + " service or `lockstep node`, then repeat this command");
             }
             return isChanged;
         }

@@ -10,6 +10,7 @@ import dev.lockstep.cli.config.NodeOptions;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -84,10 +85,6 @@ public final class LeaveCommand implements Callable<Integer> {
 
     /// @return whether the node has ended for its removal
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
-        long beganNanos = System.nanoTime();
-        while (!LastWords.isOfRemoval(config.state()) && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
-            Thread.sleep(ASK_AGAIN);
-        }
-        return LastWords.isOfRemoval(config.state());
+        return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> LastWords.isOfRemoval(config.state()));
     }
 }

@@ -7,6 +7,7 @@ import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.text.Amount;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -35,15 +36,12 @@ public final class RenewKeyCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             String store = begin(client);
-            long beganNanos = System.nanoTime();
-            while (!hasJoined(client, store)) {
-                if (Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= timeoutSeconds) {
-                    LogFormat.tell(
-                            "the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
-                                    + " with the renewal by itself, and its log says what it waits for");
-                    return ExitCode.NOT_IN_TIME;
-                }
-                Thread.sleep(ASK_AGAIN);
+            if (!Polling.every(ASK_AGAIN)
+                    .atMost(Duration.ofSeconds(timeoutSeconds))
+                    .until(() -> hasJoined(client, store))) {
+                LogFormat.tell("the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
+                        + " with the renewal by itself, and its log says what it waits for");
+                return ExitCode.NOT_IN_TIME;
             }
             System.out.println("the new key is " + store);
             return ExitCode.OK;

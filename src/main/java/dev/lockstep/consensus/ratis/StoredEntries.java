@@ -1,5 +1,6 @@
 package dev.lockstep.consensus.ratis;
 
+import dev.lockstep.periodic.Polling;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -160,21 +161,13 @@ final class StoredEntries {
 
     private AppendEntriesReplyProto onceStored(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         long started = System.nanoTime();
-        while (!isStored(request, reply)) {
-            if (System.nanoTime() - started > WRITE_MAX.toNanos()) {
+        Polling polling = Polling.every(POLL_PAUSE);
+        try {
+            if (!polling.atMost(WRITE_MAX).until(() -> isStored(request, reply))) {
                 throw new CompletionException(new IOException("the entries are not on disk after " + WRITE_MAX));
             }
-            pause();
-        }
-        while (isFarAhead(request) && System.nanoTime() - started < APPLY_MAX.toNanos()) {
-            pause();
-        }
-        return reply;
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(POLL_PAUSE);
+            polling.atMost(APPLY_MAX.minusNanos(System.nanoTime() - started)).until(() -> !isFarAhead(request));
+            return reply;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CompletionException(interrupted);
