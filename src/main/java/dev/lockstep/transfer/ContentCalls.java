@@ -6,7 +6,6 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -39,7 +37,7 @@ final class ContentCalls {
     private final SendPermits turns;
     private final PeerLines lines;
 
-    private final Fetcher fetcher;
+    private final Downloads downloads;
     private final Predicate<Digest> isClaimed;
     private final Map<Wire.Cut, CompletableFuture<Bytes>> cuts = new LinkedHashMap<>() {
         @Override
@@ -48,18 +46,13 @@ final class ContentCalls {
         }
     };
 
-    @FunctionalInterface
-    interface Fetcher {
-        /// @return completes once the content is staged durably
-        CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> sources);
-    }
-
-    ContentCalls(ContentStore store, SendPermits turns, PeerLines lines, Fetcher fetcher, Predicate<Digest> isClaimed) {
+    ContentCalls(
+            ContentStore store, SendPermits turns, PeerLines lines, Downloads downloads, Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
         this.turns = turns;
         this.lines = lines;
-        this.fetcher = fetcher;
+        this.downloads = downloads;
     }
 
     /// Answers a call whose method begins with [Transfer#PREFIX].
@@ -183,7 +176,7 @@ final class ContentCalls {
             return stageAnswer(stage, true);
         }
         CompletableFuture<Void> staged =
-                fetcher.fetch(Transfer.content(stage), Transfer.path(stage), List.of(new NodeId(stage.getOrigin())));
+                downloads.fetch(Transfer.content(stage), Transfer.path(stage), List.of(new NodeId(stage.getOrigin())));
         try {
             Futures.get(staged, STAGE_WAIT);
             return stageAnswer(stage, true);

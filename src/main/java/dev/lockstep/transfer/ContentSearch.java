@@ -208,8 +208,8 @@ public final class ContentSearch {
 
     private @Nullable OpenContent receive(Content.File content, NodeId holder) throws IOException {
         receiving.acquireUninterruptibly();
-        try (Receiver receiver = store.receive(content, transfer.dataSize(content, holder))) {
-            transfer.pull(content, holder, receiver);
+        try (Receiver receiver = store.receive(content, transfer.downloads().dataSize(content, holder))) {
+            transfer.downloads().pull(content, holder, receiver);
             return receiver.finishUnnamed();
         } catch (IOException failed) {
             return null;
@@ -231,8 +231,9 @@ public final class ContentSearch {
     /// @return whether the history now holds the content durably
     public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
         for (NodeId holder : holders) {
-            try (Receiver receiver = store.receiveHistory(content, transfer.dataSize(content, holder))) {
-                transfer.pull(content, holder, receiver);
+            try (Receiver receiver =
+                    store.receiveHistory(content, transfer.downloads().dataSize(content, holder))) {
+                transfer.downloads().pull(content, holder, receiver);
                 receiver.finish();
                 return true;
             } catch (IOException failed) {
