@@ -46,7 +46,7 @@ public final class GrowingCopies {
     private final Supplier<RelativePath> partNames;
     private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
 
-    /// Reads parts of the content that is to be staged.
+    /// Reads ranges of the content that is to be staged.
     @FunctionalInterface
     public interface Source {
         void read(long from, long to, OpenContent.Sink sink) throws IOException;

@@ -16,7 +16,7 @@ public final class KnownChunks {
     private static final long BYTES_MIN = 16L << 20;
 
     private static final long BYTES_MAX = 32L << 30;
-    private static final int PARTS_MAX = 1 << 17;
+    private static final int CHUNKS_MAX = 1 << 17;
     private static final int BLOCK_BYTES = 512 << 10;
 
     private final SequencedMap<Digest, List<Chunk>> lists = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ public final class KnownChunks {
 
     private synchronized void keep(Digest digest, List<Chunk> chunks) {
         lists.putLast(digest, chunks);
-        while (lists.size() > 1 && lists.values().stream().mapToInt(List::size).sum() > PARTS_MAX) {
+        while (lists.size() > 1 && lists.values().stream().mapToInt(List::size).sum() > CHUNKS_MAX) {
             lists.pollFirstEntry();
         }
     }

@@ -193,9 +193,9 @@ final class BatchReceiver {
                 sign();
             }
             int length = (int) Math.min(buffer.remaining(), bytesMax);
-            ByteBuffer part = buffer.slice(buffer.position(), length);
+            ByteBuffer range = buffer.slice(buffer.position(), length);
             buffer.position(buffer.position() + length);
-            return part;
+            return range;
         }
     }
 
@@ -256,9 +256,9 @@ final class BatchReceiver {
         private void receive(Inflow inflow) throws IOException {
             boolean isStored = true;
             for (long left = content.sizeBytes(); left > 0; ) {
-                ByteBuffer part = inflow.next(left);
-                left -= part.remaining();
-                isStored = isStored && isStored(() -> receiver().write(part));
+                ByteBuffer range = inflow.next(left);
+                left -= range.remaining();
+                isStored = isStored && isStored(() -> receiver().write(range));
             }
             if (isStored) {
                 boolean _ = isStored(this::verify);

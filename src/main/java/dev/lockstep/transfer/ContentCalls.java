@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 
 /// Answers the calls of peers for contents. Thread-safe.
 final class ContentCalls {
-    /// About how many bytes of a content one answer lists the parts of.
+    /// About how many bytes of a content one answer lists the chunks of.
     private static final long CUT_BYTES = 64L << 20;
-    /// Lists of parts that are kept, because several peers request the same ones at about the same time.
+    /// Lists of chunks that are kept, because several peers request the same ones at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
     /// Builds that take streams but no batches answer with no bytes.
     private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
@@ -34,7 +34,7 @@ final class ContentCalls {
     private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
 
     private final ContentStore store;
-    private final SendPermits turns;
+    private final SendPermits permits;
     private final PeerLines lines;
 
     private final Downloads downloads;
@@ -47,10 +47,14 @@ final class ContentCalls {
     };
 
     ContentCalls(
-            ContentStore store, SendPermits turns, PeerLines lines, Downloads downloads, Predicate<Digest> isClaimed) {
+            ContentStore store,
+            SendPermits permits,
+            PeerLines lines,
+            Downloads downloads,
+            Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
-        this.turns = turns;
+        this.permits = permits;
         this.lines = lines;
         this.downloads = downloads;
     }
@@ -65,7 +69,7 @@ final class ContentCalls {
             case Transfer.CLAIMS -> answerEach(Messages.decode(Wire.Has.parser(), request), isClaimed::test);
             case Transfer.DATA -> serveData(new Digest(request));
             case Transfer.STREAMS -> TAKES_BATCHES;
-            case SendPermits.TURN -> turns.grant(new Digest(request));
+            case SendPermits.TURN -> permits.grant(new Digest(request));
             case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw new IOException("no such call: " + method);
         };
@@ -84,7 +88,7 @@ final class ContentCalls {
     }
 
     private Bytes serveFetch(Wire.Fetch fetch) throws IOException {
-        if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.CHUNK_BYTES) {
+        if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.RANGE_BYTES) {
             throw new IOException("a fetch out of bounds");
         }
         try (OpenContent content = store.openToCompare(new Digest(Messages.copy(fetch.getDigest())))) {
@@ -92,9 +96,9 @@ final class ContentCalls {
                 throw new IOException("content is not here");
             }
             int length = (int) Math.min(fetch.getLength(), Math.max(0, content.sizeBytes() - fetch.getOffset()));
-            ByteBuffer chunk = ByteBuffer.allocate(length);
-            content.read(chunk, fetch.getOffset());
-            return Bytes.wrap(chunk.array());
+            ByteBuffer range = ByteBuffer.allocate(length);
+            content.read(range, fetch.getOffset());
+            return Bytes.wrap(range.array());
         }
     }
 
@@ -111,12 +115,12 @@ final class ContentCalls {
             if (content == null) {
                 throw new IOException("content is not here");
             }
-            Wire.CutAnswer.Builder parts = Wire.CutAnswer.newBuilder();
+            Wire.CutAnswer.Builder chunks = Wire.CutAnswer.newBuilder();
             List<Chunk> known =
-                    store.parts().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
+                    store.knownChunks().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
             (known.isEmpty() ? Chunk.cut(content, asked.getOffset(), CUT_BYTES) : known)
-                    .forEach(part -> parts.addLengths(part.length()).addSums(part.sum()));
-            answer.complete(Messages.encode(parts.build()));
+                    .forEach(chunk -> chunks.addLengths(chunk.length()).addSums(chunk.sum()));
+            answer.complete(Messages.encode(chunks.build()));
             return answer.join();
         } finally {
             if (!answer.isDone()) {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Transfers large contents over separate connections. The receiver sends the digest of the content, then an
-/// offset and a length for each part; the sender replies with the bytes, or closes the connection if it cannot.
-/// The receiver then fetches the remaining parts by calls, which report the reason. Thread-safe.
+/// offset and a length for each range; the sender replies with the bytes, or closes the connection if it cannot.
+/// The receiver then fetches the remaining ranges by calls, which report the reason. Thread-safe.
 final class ContentStreams {
     private static final int DIGEST_BYTES = 33;
     private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES;
@@ -28,14 +28,14 @@ final class ContentStreams {
     private final PeerStreamLink link;
     private final ContentStore store;
     private final BatchReceiver batches;
-    private final SendPermits turns;
+    private final SendPermits permits;
     private final Map<NodeId, Long> avoidedSinceNanos = new ConcurrentHashMap<>();
 
-    ContentStreams(PeerStreamLink link, ContentStore store, BatchReceiver batches, SendPermits turns) {
+    ContentStreams(PeerStreamLink link, ContentStore store, BatchReceiver batches, SendPermits permits) {
         this.link = link;
         this.store = store;
         this.batches = batches;
-        this.turns = turns;
+        this.permits = permits;
     }
 
     /// @param calls used if the stream cannot be opened or breaks; same peer, same content
@@ -62,7 +62,7 @@ final class ContentStreams {
                 .log("fetching a large content by calls instead of a stream");
     }
 
-    /// Sends the parts that a peer requests, or receives batches.
+    /// Sends the ranges that a peer requests, or receives batches.
     ///
     /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     void serve(Stream stream) throws IOException {
@@ -73,26 +73,26 @@ final class ContentStreams {
             return;
         }
         Digest wanted = new Digest(Bytes.wrap(digest.array()));
-        turns.begin(wanted);
+        permits.begin(wanted);
         try (OpenContent content = store.openToCompare(wanted);
                 Arena memory = Arena.ofConfined()) {
             if (content == null) {
                 throw new IOException("content is not here");
             }
-            ByteBuffer part = memory.allocate(Transfer.CHUNK_BYTES).asByteBuffer();
+            ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
             ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES);
             while (true) {
                 stream.read(request.clear());
                 long offset = request.flip().getLong();
                 int length = request.getInt();
-                if (offset < 0 || length <= 0 || length > part.capacity() || offset > content.sizeBytes() - length) {
+                if (offset < 0 || length <= 0 || length > range.capacity() || offset > content.sizeBytes() - length) {
                     throw new IOException("a part out of bounds");
                 }
-                content.read(part.clear().limit(length), offset);
-                stream.write(part.flip());
+                content.read(range.clear().limit(length), offset);
+                stream.write(range.flip());
             }
         } finally {
-            turns.end(wanted);
+            permits.end(wanted);
         }
     }
 
@@ -101,7 +101,7 @@ final class ContentStreams {
         private final Digest content;
         private final RangeSource calls;
         private final Arena memory = Arena.ofConfined();
-        private final ByteBuffer part = memory.allocate(Transfer.CHUNK_BYTES).asByteBuffer();
+        private final ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
         private boolean isBegun;
         private boolean isBroken;
         private long tookNanos;
@@ -149,8 +149,8 @@ final class ContentStreams {
         private ByteBuffer take(long offset, int length) throws IOException {
             if (!isBroken) {
                 try {
-                    stream.read(part.clear().limit(length));
-                    return part.flip();
+                    stream.read(range.clear().limit(length));
+                    return range.flip();
                 } catch (IOException failed) {
                     fallBack(failed);
                 }

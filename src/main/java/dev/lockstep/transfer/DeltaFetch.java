@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the chunks of a wanted content that a local file already contains, usually the previous revision. Used by
 /// one thread at a time.
-final class DeltaFetch implements Pulls.Parts, AutoCloseable {
+final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
     /// In larger files only chunks at an unchanged offset are found, because the table of all chunks would take too
     /// much memory.
     private static final long SEARCHED_BYTES_MAX = 32L << 30;

@@ -183,7 +183,7 @@ final class Downloads {
                                         content,
                                         path,
                                         (from, to, sink) -> pulls.pull(
-                                                new Pulls.Stretch(source, content, from, to),
+                                                new Pulls.Range(source, content, from, to),
                                                 at -> DeltaFetch.absent(at, to),
                                                 sink,
                                                 Pulls.Hedge.NONE)));
@@ -208,7 +208,7 @@ final class Downloads {
                 stageFrom(pull, own);
                 return;
             } catch (Receiver.OtherContent sameSums) {
-                // Two different parts had the same checksum: fetch the whole content.
+                // Two different chunks had the same checksum: fetch the whole content.
             }
         }
         stageFrom(pull, chunksOf(content));
@@ -237,18 +237,18 @@ final class Downloads {
         }
     }
 
-    private void stageFrom(Pull pull, Pulls.Parts parts) throws IOException {
+    private void stageFrom(Pull pull, Pulls.Chunks chunks) throws IOException {
         try (Receiver receiver = store.receive(pull.content(), dataSize(pull.content(), pull.source()))) {
-            complete(receiver, pull, parts);
+            complete(receiver, pull, chunks);
         }
     }
 
-    private void complete(Receiver receiver, Pull pull, Pulls.Parts parts) throws IOException {
+    private void complete(Receiver receiver, Pull pull, Pulls.Chunks chunks) throws IOException {
         Content.File content = pull.content();
         long from = receiver.received();
         long beganNanos = System.nanoTime();
         OpenContent.Sink sink = bytes -> {
-            parts.write(bytes, receiver);
+            chunks.write(bytes, receiver);
             long millis = 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
             if (content.sizeBytes() > Transfer.LARGE_BYTES || millis > 1000) {
                 long rate = 1000 * (receiver.received() - from) / millis;
@@ -257,7 +257,7 @@ final class Downloads {
                         new Receiving(content, pull.path(), receiver.received(), pull.source(), rate));
             }
         };
-        pulls.pull(new Pulls.Stretch(pull.source(), content, from, content.sizeBytes()), parts, sink, pull.hedge());
+        pulls.pull(new Pulls.Range(pull.source(), content, from, content.sizeBytes()), chunks, sink, pull.hedge());
         receiver.finish();
     }
 
@@ -269,18 +269,18 @@ final class Downloads {
         Wire.CutAnswer answer = Messages.decode(
                 Wire.CutAnswer.parser(),
                 Transfer.await(link.call(source, Transfer.CUT, request, Transfer.SILENCE_MAX)));
-        List<Chunk> parts = new ArrayList<>();
+        List<Chunk> chunks = new ArrayList<>();
         for (int i = 0; i < answer.getLengthsCount(); i++) {
             int length = answer.getLengths(i);
             if (length <= 0 || length > Chunk.LENGTH_MAX) {
                 throw new IOException("a part out of bounds from " + source);
             }
-            parts.add(new Chunk(length, answer.getSums(i)));
+            chunks.add(new Chunk(length, answer.getSums(i)));
         }
-        if (parts.isEmpty()) {
+        if (chunks.isEmpty()) {
             throw new IOException("no parts from " + source);
         }
-        return parts;
+        return chunks;
     }
 
     /// Copies a content that this node already has, such as an older revision or the original of a copied file.
@@ -302,13 +302,13 @@ final class Downloads {
     /// content.
     void pull(Content.File content, NodeId source, Receiver receiver) throws IOException {
         pulls.pull(
-                new Pulls.Stretch(source, content, 0, content.sizeBytes()),
+                new Pulls.Range(source, content, 0, content.sizeBytes()),
                 chunksOf(content),
                 receiver::write,
                 Pulls.Hedge.NONE);
     }
 
-    private static Pulls.Parts chunksOf(Content.File content) {
+    private static Pulls.Chunks chunksOf(Content.File content) {
         return from -> DeltaFetch.absent(from, content.sizeBytes());
     }
 }

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Fetches bytes from one peer at a time. From a near peer they come in large parts, for large contents over a stream.
-/// From a far one they come in the parts and at the pace of its line. Thread-safe; calls block.
+/// Fetches bytes from one peer at a time. From a near peer they come in large ranges, for large contents over a stream.
+/// From a far one they come in ranges that fit its line, and at its pace. Thread-safe; calls block.
 final class Pulls {
     /// After so long another source is considered.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -34,18 +34,18 @@ final class Pulls {
     private static final int SEARCH_EVERY_MAX = 64;
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
-    private static final int WINDOW_CHUNKS = 4;
-    /// Chunks of near peers in memory at once. Large contents have a separate limit, so that small ones do not wait
+    private static final int WINDOW_RANGES = 4;
+    /// Ranges of near peers in memory at once. Large contents have a separate limit, so that small ones do not wait
     /// for them.
-    private static final int CHUNKS_MAX = 16;
+    private static final int RANGES_MAX = 16;
 
-    private static final int LARGE_CHUNKS_MAX = 2 * WINDOW_CHUNKS;
+    private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
 
     private final PeerLink link;
     private final PeerLines lines;
     private final ContentStreams streams;
-    private final Semaphore chunks = new Semaphore(CHUNKS_MAX, true);
-    private final Semaphore largeChunks = new Semaphore(LARGE_CHUNKS_MAX, true);
+    private final Semaphore ranges = new Semaphore(RANGES_MAX, true);
+    private final Semaphore largeRanges = new Semaphore(LARGE_RANGES_MAX, true);
     private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong receivedBytes = new AtomicLong();
 
@@ -55,13 +55,13 @@ final class Pulls {
         this.streams = streams;
     }
 
-    /// Splits a content into the parts in which it is received. Parts without local bytes are fetched.
+    /// Splits a content into the chunks in which it is received. Chunks without local bytes are fetched.
     @FunctionalInterface
-    interface Parts {
+    interface Chunks {
         DeltaFetch.Found next(long from);
 
-        default void write(ByteBuffer part, Receiver receiver) throws IOException {
-            receiver.write(part);
+        default void write(ByteBuffer chunk, Receiver receiver) throws IOException {
+            receiver.write(chunk);
         }
     }
 
@@ -76,7 +76,7 @@ final class Pulls {
     }
 
     /// The bytes of a content from `from` to before `to`, at a peer.
-    record Stretch(NodeId source, Content.File content, long from, long to) {}
+    record Range(NodeId source, Content.File content, long from, long to) {}
 
     /// The right to work on one content.
     interface Permit extends AutoCloseable {
@@ -87,8 +87,8 @@ final class Pulls {
     /// Waits for the right to copy a content on this node, or to fetch it from a near peer.
     Permit permit(Content.File content) {
         return permit(
-                content.sizeBytes() > Transfer.LARGE_BYTES ? largeChunks : chunks,
-                Math.clamp(Math.ceilDiv(content.sizeBytes(), Transfer.CHUNK_BYTES), 1, WINDOW_CHUNKS));
+                content.sizeBytes() > Transfer.LARGE_BYTES ? largeRanges : ranges,
+                Math.clamp(Math.ceilDiv(content.sizeBytes(), Transfer.RANGE_BYTES), 1, WINDOW_RANGES));
     }
 
     /// Each far peer has places of its own, so that a thin line holds up no other.
@@ -113,26 +113,26 @@ final class Pulls {
 
     private record Asked(RangeSource.Answer answer, int bytes) {}
 
-    void pull(Stretch stretch, Parts parts, OpenContent.Sink sink, Hedge hedge) throws IOException {
-        PeerLine line = lines.to(stretch.source());
+    void pull(Range range, Chunks chunks, OpenContent.Sink sink, Hedge hedge) throws IOException {
+        PeerLine line = lines.to(range.source());
         boolean isFar = line.isFar();
         Deque<Asked> ahead = new ArrayDeque<>();
         Reviews reviews = new Reviews(hedge);
-        long asked = stretch.from();
-        long partEnd = asked;
+        long asked = range.from();
+        long chunkEnd = asked;
         long received = asked;
-        try (RangeSource carrier = isFar ? new Paced(stretch) : nearCarrier(stretch)) {
-            while (received < stretch.to()) {
-                while (asked < stretch.to()
-                        && (isFar ? asked - received < line.contents().bytes() : ahead.size() < WINDOW_CHUNKS)) {
+        try (RangeSource carrier = isFar ? new Paced(range) : nearCarrier(range)) {
+            while (received < range.to()) {
+                while (asked < range.to()
+                        && (isFar ? asked - received < line.contents().bytes() : ahead.size() < WINDOW_RANGES)) {
                     Bytes own = null;
-                    if (asked == partEnd) {
-                        DeltaFetch.Found part = parts.next(asked);
-                        partEnd += part.length();
-                        own = part.own();
+                    if (asked == chunkEnd) {
+                        DeltaFetch.Found chunk = chunks.next(asked);
+                        chunkEnd += chunk.length();
+                        own = chunk.own();
                     }
                     int length = (int) Math.min(
-                            partEnd - asked,
+                            chunkEnd - asked,
                             isFar && own == null ? line.contents().partBytes() : Integer.MAX_VALUE);
                     ahead.addLast(new Asked(own != null ? own::buffer : carrier.ask(asked, length), length));
                     asked += length;
@@ -142,19 +142,19 @@ final class Pulls {
         }
     }
 
-    private int write(Asked part, Reviews reviews, OpenContent.Sink sink) throws IOException {
+    private int write(Asked asked, Reviews reviews, OpenContent.Sink sink) throws IOException {
         reviews.review(false);
-        while (!part.answer().arrivesWithin(PATIENCE)) {
+        while (!asked.answer().arrivesWithin(PATIENCE)) {
             reviews.review(true);
         }
-        ByteBuffer chunk = part.answer().take();
-        if (chunk.remaining() != part.bytes()) {
+        ByteBuffer bytes = asked.answer().take();
+        if (bytes.remaining() != asked.bytes()) {
             throw new IOException("a part of another length than was asked for");
         }
-        receivedBytes.addAndGet(part.bytes());
-        sink.write(chunk);
+        receivedBytes.addAndGet(asked.bytes());
+        sink.write(bytes);
         letOthersRun();
-        return part.bytes();
+        return asked.bytes();
     }
 
     /// Calls the hedge of one pull with an exponential backoff.
@@ -185,10 +185,10 @@ final class Pulls {
         Thread.yield();
     }
 
-    private RangeSource nearCarrier(Stretch stretch) {
-        RangeSource byCalls = (offset, length) -> new Called(fetch(stretch, offset, length), () -> {});
-        return stretch.to() - stretch.from() > Transfer.LARGE_BYTES && takesStreams(stretch.source())
-                ? streams.open(stretch.source(), stretch.content().digest(), byCalls)
+    private RangeSource nearCarrier(Range range) {
+        RangeSource byCalls = (offset, length) -> new Called(fetch(range, offset, length), () -> {});
+        return range.to() - range.from() > Transfer.LARGE_BYTES && takesStreams(range.source())
+                ? streams.open(range.source(), range.content().digest(), byCalls)
                 : byCalls;
     }
 
@@ -202,13 +202,13 @@ final class Pulls {
         }
     }
 
-    private CompletableFuture<Bytes> fetch(Stretch stretch, long offset, int length) {
+    private CompletableFuture<Bytes> fetch(Range range, long offset, int length) {
         Bytes request = Messages.encode(Wire.Fetch.newBuilder()
-                .setDigest(Messages.share(stretch.content().digest().bytes()))
+                .setDigest(Messages.share(range.content().digest().bytes()))
                 .setOffset(offset)
                 .setLength(length)
                 .build());
-        return link.call(stretch.source(), Transfer.FETCH, request, Transfer.SILENCE_MAX);
+        return link.call(range.source(), Transfer.FETCH, request, Transfer.SILENCE_MAX);
     }
 
     /// @param taken called when the bytes are taken
@@ -235,18 +235,18 @@ final class Pulls {
     }
 
     private final class Paced implements RangeSource {
-        private final Stretch stretch;
+        private final Range range;
         private final FetchQueue.Rank rank;
         private final Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
 
-        private Paced(Stretch stretch) {
-            this.stretch = stretch;
-            this.rank = queue(stretch.source()).rank(stretch.to() - stretch.from());
+        private Paced(Range range) {
+            this.range = range;
+            this.rank = queue(range.source()).rank(range.to() - range.from());
         }
 
         @Override
         public Answer ask(long offset, int length) {
-            FetchQueue.Ticket ticket = queue(stretch.source()).add(rank, length, () -> fetch(stretch, offset, length));
+            FetchQueue.Ticket ticket = queue(range.source()).add(rank, length, () -> fetch(range, offset, length));
             open.addLast(ticket);
             return new Called(ticket.answer(), () -> open.removeFirst().close());
         }
@@ -257,7 +257,7 @@ final class Pulls {
         }
     }
 
-    /// Fetches small contents: in one call from a near peer, in parts of its line from a far one.
+    /// Fetches small contents: in one call from a near peer, in calls that fit its line from a far one.
     ///
     /// @param found receives those that the peer has
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {

@@ -81,9 +81,9 @@ final class QuorumWrites {
         reserve.ifPresent(spare::add);
         underWay.merge(content.digest(), 1, Integer::sum);
         Round round = new Round(content, path, all, near, spare);
-        WriteQuorum majority = round.start();
+        WriteQuorum quorum = round.start();
         // Callers try again at once, perhaps for weeks.
-        return majority.reached()
+        return quorum.reached()
                 .exceptionallyComposeAsync(CompletableFuture::failedFuture, threads.afterPause())
                 .whenComplete((_, _) ->
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
@@ -117,7 +117,7 @@ final class QuorumWrites {
         private final Optional<RelativePath> path;
         private final List<NodeId> all;
         private final List<NodeId> near;
-        private final WriteQuorum majority;
+        private final WriteQuorum quorum;
         private final Runnable ownCopy;
         private final List<Runnable> spare;
         private final Set<NodeId> answered = ConcurrentHashMap.newKeySet();
@@ -134,22 +134,22 @@ final class QuorumWrites {
             this.all = all;
             this.near = near;
             // One more answer is expected until the reserve is complete.
-            this.majority = new WriteQuorum(all.size(), near.size() + 1);
+            this.quorum = new WriteQuorum(all.size(), near.size() + 1);
             this.ownCopy = () -> ask(self, () -> stagePrivately(content, path, all));
             this.spare = spare.stream().<Runnable>map(peer -> () -> send(peer)).toList();
         }
 
         private WriteQuorum start() {
             if (all.contains(self)) {
-                majority.reserve(ownCopy);
+                quorum.reserve(ownCopy);
             }
-            spare.forEach(majority::reserve);
-            majority.answered(false, null);
+            spare.forEach(quorum::reserve);
+            quorum.answered(false, null);
             near.forEach(this::send);
             if (!spare.isEmpty() && !near.isEmpty()) {
                 watch(0);
             }
-            return majority;
+            return quorum;
         }
 
         /// Asks one spare peer for each near one that is slow.
@@ -159,10 +159,10 @@ final class QuorumWrites {
                     .filter(peer -> !answered.contains(peer) && (isOverdue || (seconds > 0 && overdue.contains(peer))))
                     .toList();
             overdue.addAll(slow);
-            spare.stream().limit(slow.size()).forEach(majority::hedge);
+            spare.stream().limit(slow.size()).forEach(quorum::hedge);
             if (!isOverdue) {
                 threads.afterPause().execute(() -> {
-                    if (!majority.reached().isDone()) {
+                    if (!quorum.reached().isDone()) {
                         watch(seconds + 1);
                     }
                 });
@@ -189,11 +189,11 @@ final class QuorumWrites {
                 case SILENT -> {
                     failing.add(peer);
                     answered.add(peer);
-                    majority.isLate(call);
+                    quorum.isLate(call);
                 }
                 case REFUSED -> {
                     // The peer may have placed the file by now. A call would leave another copy there.
-                    if (!majority.reached().isDone()) {
+                    if (!quorum.reached().isDone()) {
                         call.run();
                     }
                 }
@@ -210,7 +210,7 @@ final class QuorumWrites {
                     if (lines.to(voter).isFar()) {
                         lines.to(voter).markSlow();
                     }
-                    majority.answered(
+                    quorum.answered(
                             false,
                             LackOfRoom.reason(refused)
                                     .map(why -> voter + " has " + why)
@@ -225,12 +225,12 @@ final class QuorumWrites {
         private void holds(NodeId voter) {
             failing.remove(voter);
             answered.add(voter);
-            if (!majority.reached().isDone()) {
+            if (!quorum.reached().isDone()) {
                 overdue.remove(voter);
             }
-            majority.answered(true, null);
-            if (!majority.reached().isDone()) {
-                threads.afterPause().execute(() -> majority.hedge(ownCopy));
+            quorum.answered(true, null);
+            if (!quorum.reached().isDone()) {
+                threads.afterPause().execute(() -> quorum.hedge(ownCopy));
             }
         }
     }

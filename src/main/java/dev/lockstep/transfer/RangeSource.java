@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Fetches parts of one content from one peer, in the order requested. Used by one thread.
+/// Fetches ranges of one content from one peer, in the order requested. Used by one thread.
 interface RangeSource extends AutoCloseable {
     /// Requests bytes without waiting for them.
     ///
-    /// @param length at most [Transfer#CHUNK_BYTES]
+    /// @param length at most [Transfer#RANGE_BYTES]
     Answer ask(long offset, int length);
 
     /// The answer to one request.

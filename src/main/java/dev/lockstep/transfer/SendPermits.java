@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lets readers pass a large content on to each other, so that no server has to send it to all of them. A node that has
-/// the content gives one reader at a time its turn, and the others ask again. Thread-safe.
+/// the content gives one reader at a time a permit, and the others ask again. Thread-safe.
 final class SendPermits {
     static final String TURN = Transfer.PREFIX + "turn";
 
@@ -26,10 +26,10 @@ final class SendPermits {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /// After so long a reader fetches without a turn: those who have one may be slow.
+    /// After so long a reader fetches without a permit: those who have one may be slow.
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    /// A turn lasts for this long, and then as long as a stream sends the content.
+    /// A permit lasts for this long, and then as long as a stream sends the content.
     private static final long GRANTED_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final PeerLink link;
@@ -44,10 +44,10 @@ final class SendPermits {
 
     // --- at the receiver ---
 
-    /// Waits for a turn.
+    /// Waits for a permit.
     ///
     /// @param peers in the order in which they are preferred
-    /// @return empty if none of them gives turns for the content
+    /// @return empty if none of them gives permits for the content
     Optional<NodeId> await(Digest content, List<NodeId> peers) throws InterruptedException {
         long beganNanos = clock.getAsLong();
         List<NodeId> answering = new ArrayList<>(peers);
@@ -85,7 +85,7 @@ final class SendPermits {
         return holders;
     }
 
-    /// @return null also from builds that give no turns
+    /// @return null also from builds that give no permits
     private static @Nullable Bytes answer(CompletableFuture<Bytes> call) {
         try {
             return Transfer.await(call, ASK_TIMEOUT);

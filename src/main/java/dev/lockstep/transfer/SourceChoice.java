@@ -30,7 +30,7 @@ record SourceChoice(
         Supplier<List<NodeId>> readers,
         PeerLink link,
         PeerLines lines,
-        SendPermits turns) {
+        SendPermits permits) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     /// The other ones of these nodes, the best first.
@@ -58,8 +58,8 @@ record SourceChoice(
             holders.addAll(order);
             boolean isNearby = first.isPresent();
             holders.removeIf(one -> one.equals(self) || (isNearby && isFar(one)));
-            Optional<NodeId> turn = turns.await(content.digest(), holders);
-            first = turn.isPresent() ? turn : first;
+            Optional<NodeId> permitting = permits.await(content.digest(), holders);
+            first = permitting.isPresent() ? permitting : first;
         }
         if (first.isPresent()) {
             order.remove(first.get());

@@ -41,7 +41,7 @@ final class BoundsIT {
                 Limits.COMMAND_BYTES_MAX,
                 PeerContents.TOGETHER_BYTES_MAX,
                 Limits.CALL_BYTES_MAX,
-                8 * Transfer.CHUNK_BYTES)) {
+                8 * Transfer.RANGE_BYTES)) {
             for (int bytes = bound - 1; bytes <= bound + 1; bytes++) {
                 byte[] content = new byte[bytes];
                 random.nextBytes(content);
