@@ -36,6 +36,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The HTTP server of a node. Requests run on virtual threads.
 public final class ApiServer implements AutoCloseable {
@@ -197,7 +198,7 @@ public final class ApiServer implements AutoCloseable {
                     ? "address and headers may have " + HEADER_BYTES_MAX + " bytes together, and "
                             + CountingConnections.FIELDS_MAX + " fields"
                     : HttpStatus.getMessage(status);
-            String body = "{\"error\":\"" + reason + "\"}";
+            String body = JsonMapper.shared().writeValueAsString(new Responses.Failure(reason));
             Content.Sink.write(response, true, body, callback);
             return true;
         }
