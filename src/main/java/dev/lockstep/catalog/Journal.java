@@ -56,6 +56,9 @@ final class Journal {
             @Nullable Bytes before,
             @Nullable Bytes after) {}
 
+    /// The differences of one commit, and who made it.
+    record Lines(long logIndex, HistoryRecord.Signature by, String person, List<Difference> differences) {}
+
     static JournalLine.What what(@Nullable Entry before, @Nullable Entry after, boolean isReleased) {
         if (after == null) {
             return isReleased ? JournalLine.What.FORGOTTEN : JournalLine.What.DELETED;
@@ -83,23 +86,15 @@ final class Journal {
     ///
     /// @param before the range before the commit
     /// @param linesMax the limit beyond which the oldest lines are removed
-    Extent write(
-            long logIndex,
-            HistoryRecord.Signature by,
-            String person,
-            List<Difference> differences,
-            OrderedStore.Records stored,
-            OrderedStore.Batch batch,
-            Extent before,
-            long linesMax) {
+    Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before, long linesMax) {
         long since = before.since();
         int added = 0;
-        for (Difference difference : differences) {
-            Bytes line = encode(by, person, difference);
+        for (Difference difference : lines.differences()) {
+            Bytes line = encode(lines.by(), lines.person(), difference);
             if (line == null) {
-                since = logIndex;
+                since = lines.logIndex();
             } else {
-                batch.put(Keys.journal(logIndex, added), line);
+                batch.put(Keys.journal(lines.logIndex(), added), line);
                 added++;
             }
         }

@@ -109,7 +109,6 @@ public final class RatisConsensus implements Consensus {
             PeerPort port,
             RaftServer server,
             CatalogStateMachine machine,
-            RaftGroupId group,
             EntrySenders senders,
             ConfirmedEntries confirmed,
             boolean isOlder)
@@ -118,8 +117,7 @@ public final class RatisConsensus implements Consensus {
         this.port = port;
         this.server = server;
         this.machine = machine;
-        this.group = group;
-
+        this.group = RaftGroupId.valueOf(config.group());
         this.confirmed = confirmed;
         this.isOlder = isOlder;
         this.division = server.getDivision(group);
@@ -205,8 +203,7 @@ public final class RatisConsensus implements Consensus {
         port.handOver();
         startLog(config, port.address(), server, machine);
         requireUnbroken(config, server, machine, state.appliedIndex());
-        RatisConsensus consensus =
-                new RatisConsensus(config, port, server, machine, groupId, senders, confirmed, isOlder);
+        RatisConsensus consensus = new RatisConsensus(config, port, server, machine, senders, confirmed, isOlder);
         machine.replays(ReplayedSegments.of(consensus.division.getRaftLog(), lastClosedIndex));
         port.serve(PeerPort.LOG_CALLS, (caller, method, request) -> consensus.serve(method, request));
         return consensus;
