@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.content.Chunk;
 import dev.lockstep.content.Verified;
+import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -191,20 +192,14 @@ final class TransferTest {
         Bytes bytes = Bytes.wrap(wanted);
         Content.File content = new Content.File(Digest.of(bytes), bytes.size());
         there.store.stage(content.digest(), bytes);
-        try (Transfer source = new Transfer(
-                        THERE,
-                        List::of,
-                        Optional::empty,
-                        (_, _, _, _) -> new CompletableFuture<>(),
-                        _ -> noStream(),
-                        there.store);
-                Transfer target = new Transfer(
+        try (Transfer source =
+                        near(THERE, List.of(), (_, _, _, _) -> new CompletableFuture<>(), _ -> noStream(), there);
+                Transfer target = near(
                         HERE,
-                        () -> List.of(HERE, THERE),
-                        Optional::empty,
+                        List.of(HERE, THERE),
                         (_, method, request, _) -> answer(source, method, request),
                         _ -> stream(source),
-                        here.store)) {
+                        here)) {
             target.fetch(content, Optional.of(RelativePath.of("f"))).join();
         }
         assertThat(Verified.isWhole(here.store, content)).isTrue();
@@ -225,5 +220,10 @@ final class TransferTest {
         } catch (IOException refused) {
             return CompletableFuture.failedFuture(refused);
         }
+    }
+
+    private static Transfer near(NodeId self, List<NodeId> voters, PeerLink link, PeerStreamLink streams, Side side) {
+        Transfer.Reach reach = new Transfer.Reach(() -> voters, Optional::empty, link, new PeerLines(System::nanoTime));
+        return new Transfer(self, reach, Optional.of(streams), side.store, Transfer.Threads.virtual());
     }
 }
