@@ -222,7 +222,7 @@ class ArchitectureTest {
                         long first = unit.getLineMap().getLineNumber(positions.getStartPosition(unit, method));
                         long last = unit.getLineMap().getLineNumber(positions.getEndPosition(unit, method));
                         lines.put(unit.getSourceFile().getName() + ":" + first, last - first + 1);
-                        return super.visitMethod(method, nothing);
+                        return super.visitMethod(method, null);
                     }
                 }.scan(unit, null);
             }
