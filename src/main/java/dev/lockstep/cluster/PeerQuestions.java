@@ -27,18 +27,19 @@ public final class PeerQuestions {
 
     private final Member self;
     private final PeerCalls calls;
-    private final Supplier<List<Member>> voters;
+    private final Supplier<List<Member>> addressees;
     private final Supplier<List<Member>> all;
 
-    public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> voters, Supplier<List<Member>> all) {
+    /// @param addressees the members that the caller cares about: the servers, the voters, or all with the folder
+    public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> addressees, Supplier<List<Member>> all) {
         this.self = self;
         this.calls = calls;
-        this.voters = voters;
+        this.addressees = addressees;
         this.all = all;
     }
 
-    public List<NodeId> voters() {
-        return voters.get().stream().map(Member::node).toList();
+    public List<NodeId> addressees() {
+        return addressees.get().stream().map(Member::node).toList();
     }
 
     /// The other members, including learners.
@@ -92,7 +93,7 @@ public final class PeerQuestions {
 
     public Map<NodeId, CompletableFuture<Bytes>> askAll(String method, Bytes request, Duration timeout) {
         Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
-        for (NodeId peer : voters()) {
+        for (NodeId peer : addressees()) {
             if (!peer.equals(self.node())) {
                 asked.put(peer, call(peer, method, request, timeout));
             }

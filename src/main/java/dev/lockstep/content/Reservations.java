@@ -55,7 +55,7 @@ public final class Reservations {
     boolean hasRoom(long bytes) throws IOException {
         Room room = room();
         long wanted = bytes + promisedBytes.get();
-        return (room.bytes() >= wanted && room.files() > 0) || maker.make(wanted);
+        return (room.bytes() >= wanted && room.files() > 0) || maker.makeRoom(wanted);
     }
 
     /// An empty reservation, for which old contents are pruned. It may wait for that, so not for the control loop.
@@ -100,7 +100,7 @@ public final class Reservations {
         /// @throws LackOfRoom if so many more bytes do not fit
         Reservation add(long bytes) throws IOException {
             LackOfRoom lack = lack(bytes);
-            if (lack != null && giver.make(bytes + promisedBytes.get() + spareBytes(room()))) {
+            if (lack != null && giver.makeRoom(bytes + promisedBytes.get() + spareBytes(room()))) {
                 lack = lack(bytes);
             }
             if (lack != null) {
@@ -145,7 +145,7 @@ public final class Reservations {
         ///
         /// @return whether to try again to write so many bytes
         boolean makeRoom(long bytes) throws IOException {
-            return giver.make(bytes);
+            return giver.makeRoom(bytes);
         }
 
         /// The content did not fit after all: the next attempt needs twice the room to begin.

@@ -14,7 +14,7 @@ public record Room(long bytes, long files, long diskBytes) {
         /// Waits for the control loop, so do not call it there.
         ///
         /// @return whether to try again to write so many bytes
-        boolean make(long bytes) throws IOException;
+        boolean makeRoom(long bytes) throws IOException;
 
         /// @throws IOException if a content of this size must not be received
         default void admit(long bytes) throws IOException {}

@@ -21,7 +21,7 @@ record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper u
         HistoryKeeper history = new HistoryKeeper(
                 new Redundancy.Sources(
                         run.node(),
-                        questions::voters,
+                        questions::addressees,
                         storage.catalog(),
                         storage.contents(),
                         search,

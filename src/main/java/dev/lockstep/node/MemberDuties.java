@@ -27,7 +27,8 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         if (config.hasKeys()) {
             // Readers learn the addresses of each other from the voters.
             PeerQuestions questions = agreement.questions();
-            Supplier<List<NodeId>> told = terms.duty().isReader() ? agreement.withWitness()::voters : questions::others;
+            Supplier<List<NodeId>> told =
+                    terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
             life.paced(
                     "addresses", endpoint.addresses().announce(self, replication.start(), told, questions, life::fail));
         }

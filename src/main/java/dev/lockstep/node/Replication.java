@@ -45,7 +45,7 @@ record Replication(
         PeerPort port = endpoint.port();
         Members members = agreement.members();
         PeerQuestions questions = agreement.questions();
-        Supplier<List<NodeId>> voters = agreement.withWitness()::voters;
+        Supplier<List<NodeId>> voters = agreement.withWitness()::addressees;
         Transfer transfer = life.add(new Transfer(
                 run.node(),
                 new Transfer.Reach(voters, members::witness, questions::carry, endpoint.lines()),

@@ -26,7 +26,7 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
     @Override
     public Set<Digest> everywhere(List<Digest> contents) throws IOException {
         Holders holders = search.holders(contents);
-        List<NodeId> servers = questions.voters();
+        List<NodeId> servers = questions.addressees();
         return contents.stream()
                 .filter(content -> holders.of(content).containsAll(servers))
                 .collect(Collectors.toSet());
@@ -47,7 +47,7 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
         Map<NodeId, Bytes> answers = questions.answers(
                 Barrier.PLACED, Bytes.utf8(logIndex + " " + PATIENCE.toMillis()), PATIENCE.plusSeconds(1));
         return answers.size() > 1
-                && answers.keySet().containsAll(questions.voters())
+                && answers.keySet().containsAll(questions.addressees())
                 && answers.values().stream().allMatch(Bytes.EMPTY::equals);
     }
 }

@@ -122,7 +122,7 @@ public final class HistoryKeeper {
 
     private void prune() throws IOException {
         parts.store().partialDownloads().dropOld(age);
-        boolean _ = pruner.make(0);
+        boolean _ = pruner.makeRoom(0);
         Duration rest = pruner.count() > MANY ? PRUNE_MANY_EVERY : PRUNE_EVERY;
         pruneAtNanos = parts.clock().getAsLong() + rest.toNanos();
     }

@@ -136,7 +136,7 @@ final class Pruner implements Room.Maker {
 
     /// Runs one pass. With 0 bytes this is the regular pruning.
     @Override
-    public boolean make(long bytes) throws IOException {
+    public boolean makeRoom(long bytes) throws IOException {
         try {
             Set<Digest> needed = toPlace.get().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
             return new Pass(needed).run(bytes) || store.room().bytes() >= bytes;
@@ -170,7 +170,7 @@ final class Pruner implements Room.Maker {
             synchronized (Pruner.this) {
                 List<OldContent> all = store.old().list();
                 all.forEach(one -> use = use.with(one.diskBytes()));
-                candidates = all.stream().filter(this::mayGo).toList();
+                candidates = all.stream().filter(this::isEvictable).toList();
                 Retention allowed = allowed();
                 Retention kept = isSyncingFailing.getAsBoolean() ? EVERYTHING : allowed;
                 Predicate<OldContent> isSettled = one -> age(one).compareTo(FRESH) > 0;
@@ -199,11 +199,11 @@ final class Pruner implements Room.Maker {
         }
 
         /// Whether a content may be removed. One that became history after `needed` was determined may be needed.
-        private boolean mayGo(OldContent one) {
+        private boolean isEvictable(OldContent one) {
             Duration since = age(one);
             // It may have just left staging, while a proposal whose commit is on its way relies on this copy.
-            boolean isCountedOn = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
-            return !isCountedOn && since.compareTo(TICK) > 0 && !needed.contains(one.digest());
+            boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
+            return !mayBeProposed && since.compareTo(TICK) > 0 && !needed.contains(one.digest());
         }
 
         private Retention allowed() throws IOException {

@@ -66,7 +66,7 @@ public final class StagedSweep {
         } catch (IOException failed) {
             log.atWarn()
                     .addKeyValue("cause", failed.toString())
-                    .log("staged contents that nobody needs were not removed");
+                    .log("staged contents that nobody needs were not moved to the history");
         }
     }
 

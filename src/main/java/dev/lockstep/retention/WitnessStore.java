@@ -85,7 +85,7 @@ public final class WitnessStore implements Room.Maker {
 
     /// Every content here may be the only copy besides that of one server.
     @Override
-    public boolean make(long bytes) {
+    public boolean makeRoom(long bytes) {
         return false;
     }
 

@@ -40,13 +40,13 @@ public final class ServiceNotifier {
 
     /// @param lines such as `READY=1`
     public void send(String... lines) {
-        if (isListening() && !isSent(String.join("\n", lines)) && !hasFailed) {
+        if (isListening() && !trySend(String.join("\n", lines)) && !hasFailed) {
             hasFailed = true;
             log.atWarn().addKeyValue("socket", socket).log("the service manager could not be notified");
         }
     }
 
-    private boolean isSent(String lines) {
+    private boolean trySend(String lines) {
         try (Arena arena = Arena.ofConfined()) {
             byte[] name = socket.getBytes(StandardCharsets.UTF_8);
             byte[] text = lines.getBytes(StandardCharsets.UTF_8);

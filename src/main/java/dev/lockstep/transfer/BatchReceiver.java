@@ -36,13 +36,13 @@ final class BatchReceiver {
     private static final int LIST_BYTES_MAX = 1 << 20;
     /// Batches at a time; bounds the open files.
     private static final int BATCHES_MAX = 8;
-    private static final long PLACE_WAIT_MILLIS = 1_000;
+    private static final long PERMIT_WAIT_MILLIS = 1_000;
     private static final long SIGN_NANOS = Duration.ofMillis(500).toNanos();
     private static final Logger log = LoggerFactory.getLogger(BatchReceiver.class);
 
     private final ContentStore store;
     private final Map<Digest, CompletableFuture<Void>> underWay;
-    private final Semaphore places = new Semaphore(BATCHES_MAX);
+    private final Semaphore permits = new Semaphore(BATCHES_MAX);
 
     /// @param underWay the contents that this node is receiving; whoever adds one receives it
     BatchReceiver(ContentStore store, Map<Digest, CompletableFuture<Void>> underWay) {
@@ -66,21 +66,21 @@ final class BatchReceiver {
                 ByteBuffer list = ByteBuffer.allocate(listBytes);
                 stream.read(list);
                 List<Incoming> batch = batch(Bytes.wrap(list.array()));
-                if (!isPlaceFree()) {
+                if (!acquirePermit()) {
                     throw new IOException("too many batches at a time");
                 }
                 try (var _ = store.stay()) {
                     receive(stream, batch, buffer);
                 } finally {
-                    places.release();
+                    permits.release();
                 }
             }
         }
     }
 
-    private boolean isPlaceFree() throws IOException {
+    private boolean acquirePermit() throws IOException {
         try {
-            return places.tryAcquire(PLACE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            return permits.tryAcquire(PERMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new IOException("stopping", stopping);
@@ -258,14 +258,14 @@ final class BatchReceiver {
             for (long left = content.sizeBytes(); left > 0; ) {
                 ByteBuffer range = inflow.next(left);
                 left -= range.remaining();
-                isStored = isStored && isStored(() -> receiver().write(range));
+                isStored = isStored && tryStoring(() -> receiver().write(range));
             }
             if (isStored) {
-                boolean _ = isStored(this::verify);
+                boolean _ = tryStoring(this::verify);
             }
         }
 
-        private boolean isStored(Storing storing) {
+        private boolean tryStoring(Storing storing) {
             try {
                 storing.run();
                 return true;

@@ -296,7 +296,7 @@ final class BatchSender implements AutoCloseable {
                 for (long at = 0; at < content.sizeBytes(); ) {
                     int length = (int) Math.min(room(to, buffer), content.sizeBytes() - at);
                     isReadable =
-                            isReadable && open != null && isRead(open, buffer.slice(buffer.position(), length), at);
+                            isReadable && open != null && tryRead(open, buffer.slice(buffer.position(), length), at);
                     buffer.position(buffer.position() + length);
                     at += length;
                 }
@@ -311,7 +311,7 @@ final class BatchSender implements AutoCloseable {
             }
         }
 
-        private boolean isRead(OpenContent open, ByteBuffer target, long offset) {
+        private boolean tryRead(OpenContent open, ByteBuffer target, long offset) {
             try {
                 open.read(target, offset);
                 return true;

@@ -185,11 +185,11 @@ final class QuorumWrites {
         /// @param call takes over if the content did not arrive in a batch
         private void count(NodeId peer, BatchSender.Arrival arrival, Runnable call) {
             switch (arrival) {
-                case DURABLE -> holds(peer);
+                case DURABLE -> onStored(peer);
                 case SILENT -> {
                     failing.add(peer);
                     answered.add(peer);
-                    quorum.isLate(call);
+                    quorum.markLate(call);
                 }
                 case REFUSED -> {
                     // The peer may have placed the file by now. A call would leave another copy there.
@@ -217,12 +217,12 @@ final class QuorumWrites {
                                     .orElse(null));
                     return;
                 }
-                holds(voter);
+                onStored(voter);
             });
         }
 
         /// Once one peer has the content, the others have a second to follow. Then the private copy is cheaper.
-        private void holds(NodeId voter) {
+        private void onStored(NodeId voter) {
             failing.remove(voter);
             answered.add(voter);
             if (!quorum.reached().isDone()) {

@@ -48,7 +48,7 @@ final class WriteQuorum {
     /// Instead of an answer: nobody knows when it comes.
     ///
     /// @param request leads to a call of [#answered]
-    void isLate(Runnable request) {
+    void markLate(Runnable request) {
         synchronized (this) {
             expected--;
             reserve.addLast(request);

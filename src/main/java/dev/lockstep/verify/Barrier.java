@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 
 /// `lockstep sync`: waits until the changes made in this folder are committed, or placed on other nodes. Thread-safe.
 ///
-/// 1. The watch is drained. `Barriers` in the control loop waits until all paths reported so far are scanned and
+/// 1. The watch is drained. `LocalBarriers` in the control loop waits until all paths reported so far are scanned and
 ///    their changes decided. Files that are still open are read now.
 /// 2. A read index is taken from the leader; it includes these commits.
 /// 3. With a [Reach], each member waits until it has placed that index. One that is silent for 2 s is listed as
@@ -54,7 +54,7 @@ public final class Barrier {
     private final PeerQuestions questions;
     private final Predicate<NodeId> isReader;
 
-    /// @param questions their `voters()` are all members with the folder: the servers, and the readers too
+    /// @param questions addressed to all members with the folder: the servers and the readers
     public Barrier(
             NodeId self,
             Consensus consensus,
@@ -197,7 +197,7 @@ public final class Barrier {
 
     /// The other members that do not answer and are not waited for.
     private Set<NodeId> absent(Reach reach) throws InterruptedException {
-        Set<NodeId> absent = new TreeSet<>(questions.voters());
+        Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(
                 peer -> peer.equals(self) || reach == Reach.NONE || (reach == Reach.ALL && !isReader.test(peer)));
         if (!absent.isEmpty()) {

@@ -82,7 +82,7 @@ public final class CatalogComparison {
                         .log("a peer sent no catalog digests");
             }
         });
-        return judge(others, questions.voters().size());
+        return judge(others, questions.addressees().size());
     }
 
     /// @param members number of members, this node included

@@ -75,7 +75,7 @@ public final class FolderComparison {
             return new VerifyReport(false, List.of(), List.of(), states);
         }
         boolean isGood = states.stream().allMatch(DeepState::good)
-                && states.size() >= questions.voters().size();
+                && states.size() >= questions.addressees().size();
         // Do not wait long here for a damaged file whose intact copy is still missing.
         VerifyReport compared = verify(isGood ? COMPARE_TIMEOUT : COMPARE_DAMAGED_TIMEOUT);
         return new VerifyReport(compared.same() && isGood, compared.trees(), compared.unreached(), states);

@@ -73,7 +73,7 @@ public final class Gathering {
         Set<NodeId> answering = questions
                 .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
                 .keySet();
-        Set<NodeId> absent = new TreeSet<>(questions.voters());
+        Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(member -> member.equals(self) || answering.contains(member));
 
         Order order = new Order(top, rescan, System.nanoTime() + timeout.toNanos());

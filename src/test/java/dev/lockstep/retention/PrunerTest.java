@@ -122,7 +122,7 @@ final class PrunerTest {
         change("a", 5);
         disk.sizeBytes = 0;
         Pruner pruner = pruner(ALL);
-        pruner.make(0);
+        pruner.makeRoom(0);
         assertThat(store.old().list()).hasSize(5);
         assertThat(pruner.isRoomShrinking()).isFalse();
     }
@@ -143,7 +143,7 @@ final class PrunerTest {
     void nothingGoesWithinTheBounds() throws IOException {
         change("file", 5);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
-        pruner.make(0);
+        pruner.makeRoom(0);
 
         assertThat(kept("file", 5)).hasSize(5);
         assertThat(pruner.count()).isEqualTo(5);
@@ -155,7 +155,7 @@ final class PrunerTest {
         change("contract", 0);
         delete("contract", 0);
         change("log", 200);
-        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
 
         assertThat(kept("contract", 1)).containsExactly(0);
         assertThat(kept("log", 200)).hasSize(19).contains(0, 199);
@@ -170,7 +170,7 @@ final class PrunerTest {
         change("log", 50);
         later = Duration.ofSeconds(10);
         disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
-        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
         assertThat(kept("log", 50)).hasSize(50);
         assertThat(kept("contract", 1)).containsExactly(0);
     }
@@ -178,7 +178,7 @@ final class PrunerTest {
     @Test
     void theCountIsBoundedAsWell() throws IOException {
         change("log", 30);
-        pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).makeRoom(0);
         assertThat(kept("log", 30)).hasSize(7).contains(29);
     }
 
@@ -189,7 +189,7 @@ final class PrunerTest {
         edited.write("film", large, nextMillis());
         edited.delete("film", nextMillis());
         store.keepHistory(Edited.digest(large), Edited.bytes(large));
-        pruner(new Retention(Duration.ofDays(1), 8 * BLOCK, 100)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 8 * BLOCK, 100)).makeRoom(0);
 
         assertThat(kept("file", 3)).hasSize(3);
         assertThat(store.has(Edited.digest(large))).isFalse();
@@ -199,7 +199,7 @@ final class PrunerTest {
     void whatIsTooOldGoesWhateverItIsWorth() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
-        pruner(ALL).make(0);
+        pruner(ALL).makeRoom(0);
         assertThat(kept("file", 2)).isEmpty();
     }
 
@@ -214,7 +214,7 @@ final class PrunerTest {
         try (RunningTime time = RunningTime.open(
                 directory, files, System::nanoTime, () -> Instant.now().plus(later))) {
             age = time::since;
-            pruner(ALL).make(0);
+            pruner(ALL).makeRoom(0);
         }
         assertThat(kept("file", 3)).hasSize(3);
     }
@@ -223,7 +223,7 @@ final class PrunerTest {
     void whatJustBecameHistoryStays() throws IOException {
         change("file", 3);
         later = Duration.ofSeconds(10);
-        pruner(new Retention(Duration.ZERO, 0, 0)).make(0);
+        pruner(new Retention(Duration.ZERO, 0, 0)).makeRoom(0);
         assertThat(kept("file", 3)).hasSize(3);
     }
 
@@ -231,7 +231,7 @@ final class PrunerTest {
     void whatIsStillToBePlacedStays() throws IOException {
         change("file", 3);
         needed.add(Edited.digest(text("file", 1)));
-        pruner(new Retention(Duration.ofDays(1), 0, 0)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
         assertThat(kept("file", 3)).containsExactly(1);
     }
 
@@ -239,7 +239,7 @@ final class PrunerTest {
     void nothingIsSurplusWhileNothingCanBeMadeDurable() throws IOException {
         change("file", 3);
         isSyncingFailing = true;
-        pruner(new Retention(Duration.ofDays(1), 0, 0)).make(0);
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
         assertThat(kept("file", 3)).hasSize(3);
     }
 
@@ -248,7 +248,7 @@ final class PrunerTest {
         Files.writeString(directory.resolve("state/history/note"), "by somebody");
         change("file", 1);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 0, 0));
-        pruner.make(0);
+        pruner.makeRoom(0);
         assertThat(pruner.count()).isZero();
         assertThat(directory.resolve("state/history/note")).exists();
     }
@@ -259,7 +259,7 @@ final class PrunerTest {
     void oldContentsTakeNoMoreRoomThanIsLeftFree() throws IOException {
         change("file", 20);
         disk.sizeBytes = 30 * BLOCK;
-        pruner(ALL).make(0);
+        pruner(ALL).makeRoom(0);
 
         assertThat(kept("file", 20)).hasSize(15);
         assertThat(disk.freeBytes()).isEqualTo(15 * BLOCK);
@@ -270,12 +270,12 @@ final class PrunerTest {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
         Retention asFolder = new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true);
-        pruner(asFolder).make(0);
+        pruner(asFolder).makeRoom(0);
         assertThat(kept("log", 20)).hasSize(9);
 
         Files.write(directory.resolve("state/other"), new byte[80 * BLOCK]);
         disk.sizeBytes = 100 * BLOCK;
-        pruner(asFolder).make(0);
+        pruner(asFolder).makeRoom(0);
         assertThat(kept("log", 20)).hasSize(2);
     }
 
@@ -324,13 +324,13 @@ final class PrunerTest {
         later = Duration.ofSeconds(10);
         disk.sizeBytes = 10 * BLOCK;
         Pruner pruner = pruner(ALL);
-        pruner.make(6 * BLOCK);
+        pruner.makeRoom(6 * BLOCK);
 
         assertThat(store.has(Digest.of(counted))).isTrue();
         assertThat(kept("file", 6)).isEmpty();
 
         later = SOON;
-        pruner.make(10 * BLOCK);
+        pruner.makeRoom(10 * BLOCK);
         assertThat(store.has(Digest.of(counted))).isFalse();
     }
 
@@ -342,7 +342,7 @@ final class PrunerTest {
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 10 * BLOCK, 1_000));
-        pruner.make(0);
+        pruner.makeRoom(0);
         List<Content.File> gone = IntStream.range(0, 50)
                 .filter(i -> !kept("log", 50).contains(i))
                 .mapToObj(i -> new Content.File(Edited.digest(text("log", i)), BLOCK))

@@ -122,8 +122,8 @@ final class SimulatedUpkeep {
             return;
         }
         process.contents()
-                .makesRoom(bytes ->
-                        process.blocking(() -> keeper.roomMaker().make(bytes)).orElse(false));
+                .makesRoom(bytes -> process.blocking(() -> keeper.roomMaker().makeRoom(bytes))
+                        .orElse(false));
         repeat(Duration.ofMillis(1), keeper::work);
         repeat(StagedSweep.ROUND, () -> {
             sweep.tryRound();

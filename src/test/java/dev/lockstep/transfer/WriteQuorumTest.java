@@ -28,7 +28,7 @@ final class WriteQuorumTest {
     @Test
     void silentPeerIsAskedAgainOnlyIfNobodyElseIsLeft() {
         WriteQuorum majority = ofThree();
-        majority.isLate(() -> requests.add("silent peer"));
+        majority.markLate(() -> requests.add("silent peer"));
         assertThat(requests).containsExactly("own copy");
         majority.answered(false, null);
         assertThat(requests).containsExactly("own copy", "silent peer");

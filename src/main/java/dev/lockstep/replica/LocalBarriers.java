@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The control loop's side of `verify.Barrier`: the waits on this node alone, without any call to a peer. A wait ends
 /// when earlier changes in this folder are committed, or when this folder has the commits up to a log index. Both can
 /// be limited to a [Subtree]. Owned by the control loop.
-final class Barriers implements TurnTaker {
+final class LocalBarriers implements TurnTaker {
     private final Scans scans;
     private final Observation observation;
     private final OpenProposals proposals;
@@ -66,7 +66,7 @@ final class Barriers implements TurnTaker {
         }
     }
 
-    Barriers(Scans scans, SubtreeFiles files, OpenProposals proposals, DeletionGuard guard, Steps steps) {
+    LocalBarriers(Scans scans, SubtreeFiles files, OpenProposals proposals, DeletionGuard guard, Steps steps) {
         this.scans = scans;
         this.files = files;
         this.observation = files.observation();
