@@ -10,6 +10,7 @@ import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Caller;
 import dev.lockstep.consensus.PeerCalls.Refused;
 import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.ignore.IgnoreRules;
 import dev.lockstep.model.Address;
@@ -37,9 +38,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Answers nodes that want to become members, or that ask whether they still are. Callers are not trusted: each has
-/// proved at most that it owns a key. Thread-safe.
+/// proved at most that it owns a key, and these are the only calls that `Gate` allows it. Thread-safe.
+///
+/// A valid token commits the admission of the caller's key; the catalog's `Admissions` gives each token to the first
+/// key in the log. An admitted key may ask to be added to the member list. Only that list makes it trusted:
+/// [KnownMembers] checks every other call against it.
 public final class JoinAnswers implements PeerCalls.Service {
-    public static final String PREFIX = "join.";
+    public static final String PREFIX = PeerPort.OPEN;
     static final String PLAN = PREFIX + "plan";
     static final String ADMIT = PREFIX + "admit";
     static final String ENTER = PREFIX + "enter";

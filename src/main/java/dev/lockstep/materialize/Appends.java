@@ -28,8 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// Continues a file in place that grew in place on its own node, so that programs which follow the file read each line
 /// once. Owned by the control loop.
 ///
-/// No lease keeps writers out, because it would make their `open` fail. They keep the file, and this node writes with
-/// O_APPEND, so it never overwrites their bytes. Nor do they overwrite its bytes unseen: see [Writer#isOvertaken].
+/// The scan on that node marks the change as grown, and the catalog's `Provenance` keeps the revision since which the
+/// file has only grown. If that is no later than the revision here, the plan marks its `Step.Replace` as grown, and
+/// [Materializer] tries this class first. Where it cannot append, the file is replaced as usual.
+///
+/// A lease is taken only for a moment, to detect writers: held longer, it would make their `open` fail. This node
+/// writes with O_APPEND, so it never overwrites their bytes. Nor do they overwrite its bytes unseen: see
+/// [Writer#isOvertaken].
 ///
 /// @param leased owners of files for which the kernel has granted a lease
 record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
@@ -78,8 +83,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 && at(item.attributes(), by.attributes().mtimeNanos()).equals(by.attributes());
     }
 
-    /// False without a lease, and if a program here is in the middle of writing: it wrote last, which leaves mtime and
-    /// ctime equal, and has the file open.
+    /// False if the kernel grants no leases, and if a program here is in the middle of writing: it wrote last,
+    /// which leaves mtime and ctime equal, and has the file open.
     private boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
         Owner owner = new Owner(record.stamp().device(), record.stamp().owner());
         boolean isWrittenHere = record.stamp().mtimeNanos() == record.stamp().ctimeNanos();

@@ -60,7 +60,7 @@ record Agreement(
         Members members = new Members(
                 self, consensus, catalog, endpoint.addresses(), run.config().state(), InstantSource.system());
         KnownMembers known = new KnownMembers(endpoint.identity(), consensus, port);
-        port.admit(known);
+        port.trust(known);
         port.serve(
                 JoinAnswers.PREFIX,
                 new JoinAnswers(

@@ -31,7 +31,7 @@ public final class Echo {
 
     /// A file has left the directory of staged files.
     ///
-    /// @param rename connects the two events of the rename
+    /// @param rename inotify's cookie, which connects the two events of a rename
     public void left(Name name, int rename) {
         if (isNewFile.test(name)) {
             cookie = OptionalInt.of(rename);

@@ -79,7 +79,7 @@ public final class Gate implements ServerInterceptor {
         this.hasKeys = hasKeys;
     }
 
-    void admit(Predicate<StoreId> allowed) {
+    void trust(Predicate<StoreId> allowed) {
         members = allowed;
     }
 

@@ -126,8 +126,8 @@ public final class PeerPort implements PeerCalls {
 
     /// Sets the stores that may call. Before the first call of this, only calls that begin with [#OPEN] are
     /// answered.
-    public void admit(Predicate<StoreId> members) {
-        gate.admit(members);
+    public void trust(Predicate<StoreId> members) {
+        gate.trust(members);
     }
 
     /// Why the builds of calling members are incompatible with this one, a sentence for each.

@@ -43,7 +43,7 @@ final class ConfirmedEntriesIT {
         other = members.getLast();
         port = new PeerPort(members.getFirst(), null, new AddressBook());
         otherPort = new PeerPort(other, null, new AddressBook());
-        otherPort.admit(_ -> true);
+        otherPort.trust(_ -> true);
         otherPort.listen();
         confirmed = new ConfirmedEntries(
                 members.getFirst(),

@@ -111,7 +111,7 @@ final class GateIT {
                 assertThat(line.refusal(cluster, fifth, here)).isEmpty();
                 assertThat(line.refusal(cluster, fourth, here)).contains("calls itself node4@");
                 assertThat(line.refusal(cluster, fifth, fourth)).contains("the message is for node4@");
-                cluster.port(here).admit(store -> !store.equals(fifth.store()));
+                cluster.port(here).trust(store -> !store.equals(fifth.store()));
                 assertThat(line.refusal(cluster, fifth, here)).contains(fifth.store() + " is that of no member");
             }
             cluster.await(

@@ -126,7 +126,7 @@ public final class RatisCluster extends LogCluster {
                 SEGMENT_BYTES_MAX,
                 silenceMillis);
         PeerPort port = new PeerPort(member, keys.get(member.store()), new AddressBook());
-        port.admit(
+        port.trust(
                 store -> founders.stream().anyMatch(founder -> founder.store().equals(store)));
         ports.put(member.store(), port);
         return RatisConsensus.start(config, port, state);

@@ -30,7 +30,7 @@ final class PeerPortIT {
         Member late = members.get(1);
         try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
                 PeerPort called = new PeerPort(late, null, new AddressBook())) {
-            called.admit(_ -> true);
+            called.trust(_ -> true);
             called.serve("echo", (_, _, request) -> request);
             assertThatThrownBy(() -> ask(caller, late))
                     .isInstanceOf(IOException.class)
@@ -52,7 +52,7 @@ final class PeerPortIT {
         CountDownLatch end = new CountDownLatch(1);
         try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
                 PeerPort called = new PeerPort(members.getLast(), null, new AddressBook())) {
-            called.admit(_ -> true);
+            called.trust(_ -> true);
             called.serve("silent", (_, _, request) -> {
                 try {
                     end.await();

@@ -45,7 +45,7 @@ final class PeerStreamsIT {
         List<Member> members = RatisCluster.members(2, keys);
         try (PeerPort here = port(members.get(0), hasKeys ? keys.get(0) : null);
                 PeerPort there = port(members.get(1), hasKeys ? keys.get(1) : null)) {
-            there.admit(_ -> true);
+            there.trust(_ -> true);
             assertThat(ask(here, members.get(1))).isEqualTo(Bytes.utf8("hello"));
             byte[] sent = new byte[BYTES];
             new Random(1).nextBytes(sent);
@@ -66,7 +66,7 @@ final class PeerStreamsIT {
         AtomicBoolean isMember = new AtomicBoolean(true);
         try (PeerPort here = port(members.get(0), keys.get(0));
                 PeerPort there = port(members.get(1), keys.get(1))) {
-            there.admit(_ -> isMember.get());
+            there.trust(_ -> isMember.get());
             try (Stream stream = here.streams().open(Target.of(members.get(1)))) {
                 assertThat(echo(stream, new byte[] {1})).containsExactly(1);
                 isMember.set(false);
@@ -109,7 +109,7 @@ final class PeerStreamsIT {
 
     private static PeerPort port(Member self, @Nullable NodeKey key) throws IOException {
         PeerPort port = new PeerPort(self, key, new AddressBook());
-        port.admit(_ -> true);
+        port.trust(_ -> true);
         port.serve("echo", (_, _, request) -> request);
         port.streams().serve(PeerStreamsIT::answer);
         port.listen();
