@@ -39,7 +39,7 @@ final class Statx {
                 0);
     }
 
-    /// Fills [Scratch#struct()] from an open descriptor; overwrites [Scratch#path()].
+    /// Fills [Scratch#struct()] from an open descriptor; overwrites the scratch's path.
     static int readOpen(Scratch scratch, int descriptor) {
         return (int) NativeCalls.call(
                 scratch,

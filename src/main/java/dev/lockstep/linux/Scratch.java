@@ -87,7 +87,7 @@ public final class Scratch {
         return putText(path, text);
     }
 
-    /// Writes a second text, which leaves the one in [#path()] unchanged.
+    /// Writes a second text, which leaves the first unchanged.
     public long putSecond(Bytes text) {
         return putText(io(), text);
     }

@@ -15,16 +15,16 @@ import dev.lockstep.model.Member;
 import dev.lockstep.query.LogProgress;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
-/// The log, the catalog that it drives, and the members that agree on it.
-///
-/// @param questions   to the servers
-/// @param withWitness the same questions to the witness, too
 import dev.lockstep.verify.CatalogComparison;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongConsumer;
 
+/// The log, the catalog that it drives, and the members that agree on it.
+///
+/// @param questions   to the servers
+/// @param withWitness the same questions to the witness, too
 record Agreement(
         Consensus consensus,
         CatalogDriver driver,

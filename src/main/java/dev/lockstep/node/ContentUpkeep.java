@@ -7,11 +7,11 @@ import dev.lockstep.retention.HistoryKeeper;
 import dev.lockstep.retention.Redundancy;
 import dev.lockstep.retention.StagedSweep;
 import dev.lockstep.retention.WitnessStore;
-/// Keeps old and undone contents on enough servers, and within their limits.
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Transfer;
 import java.time.InstantSource;
 
+/// Keeps old and undone contents on enough servers, and within their limits.
 record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
     /// Answers the calls of peers for contents from now on.
     static ContentUpkeep open(

@@ -7,13 +7,13 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.Forgetter;
 import dev.lockstep.edit.Uploads;
-/// Changes files on request, by proposals that no scan has made.
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.Rewinder;
 import dev.lockstep.transfer.ContentSearch;
 import java.util.function.BooleanSupplier;
 
+/// Changes files on request, by proposals that no scan has made.
 public record Editing(
         Edits edits,
         Uploads uploads,

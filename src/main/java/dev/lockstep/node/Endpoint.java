@@ -10,9 +10,9 @@ import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Member;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.StartRefused;
-/// This node as its peers reach it, and the cluster that it belongs to.
 import java.io.IOException;
 
+/// This node as its peers reach it, and the cluster that it belongs to.
 record Endpoint(
         Member self,
         Identity identity,

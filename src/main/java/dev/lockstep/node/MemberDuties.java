@@ -6,8 +6,6 @@ import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.cluster.Promotion;
 import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.PeerCalls.Target;
-/// Keeps a running node a member: announces its address, gets it its vote, and renews its key. For `lockstep up` it
-/// also invites machines that know the secret, and gives out or takes seats.
 import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+/// Keeps a running node a member: announces its address, gets it its vote, and renews its key. For `lockstep up` it
+/// also invites machines that know the secret, and gives out or takes seats.
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// @return the joining of this node, which is over at once on a founder
     Promotion begin(Replication replication, HolderSurvey holders) throws IOException {

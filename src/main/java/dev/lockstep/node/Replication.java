@@ -16,9 +16,6 @@ import dev.lockstep.replica.LoopThread;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Transfer;
-/// The folder's control loop, with the watch that wakes it and the transfer of its contents.
-///
-/// @param start the number of this start of the node
 import dev.lockstep.watch.FolderWatch;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -29,6 +26,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
+/// The folder's control loop, with the watch that wakes it and the transfer of its contents.
+///
+/// @param start the number of this start of the node
 record Replication(
         FolderReplica replica,
         FolderWatch watch,

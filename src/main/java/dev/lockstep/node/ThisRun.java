@@ -10,12 +10,12 @@ import dev.lockstep.state.PortHolder;
 import dev.lockstep.state.RunningTime;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
-/// The facts with which all subsystems of a node start.
-///
-/// @param directory the state directory, locked
 import java.io.IOException;
 import java.time.InstantSource;
 
+/// The facts with which all subsystems of a node start.
+///
+/// @param directory the state directory, locked
 record ThisRun(
         NodeConfig config,
         StateDirectory directory,

@@ -13,10 +13,10 @@ import dev.lockstep.verify.FolderComparison;
 import dev.lockstep.verify.Gathering;
 import dev.lockstep.verify.Scrub;
 import dev.lockstep.verify.SelfCheck;
-/// Waits for the folders of all nodes and compares them: on request, and by itself in the background.
 import java.io.IOException;
 import java.time.InstantSource;
 
+/// Waits for the folders of all nodes and compares them: on request, and by itself in the background.
 public final class Verification {
     private static final String PREFIX = "verify.";
 

@@ -4,12 +4,12 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.propose.Proposer;
+import dev.lockstep.transfer.PeerContents;
+import java.util.function.Function;
+
 /// How a replica reaches the cluster.
 ///
 /// @param incarnation of this node, durably counted at this start
 /// @param encoder     makes the command of a proposal
-import dev.lockstep.transfer.PeerContents;
-import java.util.function.Function;
-
 public record ClusterLink(
         NodeId node, long incarnation, PeerContents peers, Proposer.Cluster log, Function<Proposal, Bytes> encoder) {}

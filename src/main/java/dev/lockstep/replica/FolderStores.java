@@ -4,16 +4,16 @@ import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.UndoneFiles;
-/// The folder, and all that this node stores about it.
-///
-/// @param staged     the directory for revisions about to be placed
-/// @param undone     keeps the files whose changes are undone
-/// @param durability of folder and state directory
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Location;
 import dev.lockstep.index.FolderIndex;
 
+/// The folder, and all that this node stores about it.
+///
+/// @param staged     the directory for revisions about to be placed
+/// @param undone     keeps the files whose changes are undone
+/// @param durability of folder and state directory
 public record FolderStores(
         Catalog catalog,
         FolderIndex index,

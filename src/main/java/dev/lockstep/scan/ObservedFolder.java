@@ -4,12 +4,12 @@ import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.owners.Owners;
 import dev.lockstep.reconcile.ProposedFiles;
+import dev.lockstep.reconcile.Reconciler.DirtySet;
+
 /// The folder as the control loop sees it, with the rules by which a scan judges its files.
 ///
 /// @param rules     new files that match are not entered into the observation
 /// @param undecided files with a proposal under way
-import dev.lockstep.reconcile.Reconciler.DirtySet;
-
 public record ObservedFolder(
         FolderRoot root,
         FolderIndex index,

@@ -45,7 +45,9 @@ public final class HookRunner {
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<ChangeStream.Received> changes = new ArrayList<>();
+    /// Whether the next run gets no list: also at a start, if the last run failed or the hook asks for it.
     private boolean isAll;
+
     private Instant lastEnded = Instant.EPOCH;
     private volatile HookState state = new HookState("0", null, null, null);
 
