@@ -153,7 +153,7 @@ record Trees(
         return above(diskName).contains(directory.inode());
     }
 
-    /// The place in the catalog's form: directories are named by entry, so that a move of one does not matter.
+    /// The path in the catalog's form: directories are named by entry, so that a move of one does not matter.
     EntryPath entryPath(DiskName diskName) {
         List<EntryPath.Ancestor> ancestors = new ArrayList<>();
         for (Inode directory : above(diskName)) {
