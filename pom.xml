@@ -5,7 +5,8 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <!-- scripts/build/version.sh changes it, and with it the chart and its manifest. -->
+  <version>1.0.0</version>
   <name>Lockstep</name>
   <description>A folder that is the same on every node.</description>
   <licenses>

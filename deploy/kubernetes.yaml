@@ -117,7 +117,7 @@ spec:
         kubernetes.io/os: linux
       containers:
         - name: node
-          image: "lockstep:0.1.0"
+          image: "lockstep:1.0.0"
           imagePullPolicy: IfNotPresent
           args: [pod]
           env:
@@ -151,7 +151,7 @@ spec:
           volumeMounts:
             - {name: directory, mountPath: /srv}
         - name: volumes
-          image: "lockstep:0.1.0"
+          image: "lockstep:1.0.0"
           imagePullPolicy: IfNotPresent
           args:
             - volumes

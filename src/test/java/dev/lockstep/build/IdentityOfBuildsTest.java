@@ -52,6 +52,24 @@ final class IdentityOfBuildsTest {
         assertThat(identify("1.0")).containsEntry("commit", commit + "-dirty");
     }
 
+    @Test
+    void chartAndManifestHaveTheVersionOfThePom() throws Exception {
+        String files = "pom.xml deploy/helm/lockstep/Chart.yaml deploy/kubernetes.yaml";
+        Path root = Path.of("").toAbsolutePath();
+        Shell.in(root, "cp --parents scripts/build/version.sh %s '%s'".formatted(files, home));
+        String version = Shell.in(home, "scripts/build/version.sh").strip();
+
+        String changed = Shell.in(home, "scripts/build/version.sh 77.8.9 && grep -cF 77.8.9 " + files);
+        assertThat(changed.lines().map(line -> line.split(":")[1])).containsExactly("1", "2", "2");
+
+        Shell.in(home, "scripts/build/version.sh " + version);
+        for (String file : files.split(" ")) {
+            assertThat(root.resolve(file))
+                    .as("run: scripts/build/version.sh %s", version)
+                    .hasSameTextualContentAs(home.resolve(file));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
@@ -68,8 +86,12 @@ final class IdentityOfBuildsTest {
             commit("text" + number);
             versions.add(identify("0.1.0-SNAPSHOT").getProperty("package"));
         }
-        versions.add(identify("0.1.0").getProperty("package"));
-        versions.add(identify("0.1.1-SNAPSHOT").getProperty("package"));
+        for (String version : List.of("0.1.0", "0.1.1-SNAPSHOT", "1.0.0")) {
+            versions.add(identify(version).getProperty("package"));
+        }
+        commit("after the release");
+        versions.add(identify("1.0.0").getProperty("package"));
+        versions.add(identify("1.1.0-SNAPSHOT").getProperty("package"));
         for (int next = 1; next < versions.size(); next++) {
             String question = isOlder.formatted(versions.get(next - 1), versions.get(next));
             assertThat(succeeds(question)).as(question).isTrue();
