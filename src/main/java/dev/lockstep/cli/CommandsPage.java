@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.ArgSpec;
@@ -103,12 +102,13 @@ final class CommandsPage {
     private static void appendTable(StringBuilder page, List<? extends ArgSpec> arguments) {
         page.append("| argument | meaning |\n|---|---|\n");
         for (ArgSpec argument : arguments) {
-            String meaning = Stream.of(argument.description()).collect(Collectors.joining(" "));
-            appendRow(
-                    page,
-                    "`" + label(argument) + "`",
-                    meaning.replace("${DEFAULT-VALUE}", String.valueOf(argument.defaultValueString())));
+            appendRow(page, "`" + label(argument) + "`", meaning(argument));
         }
+    }
+
+    static String meaning(ArgSpec argument) {
+        return String.join(" ", argument.description())
+                .replace("${DEFAULT-VALUE}", String.valueOf(argument.defaultValueString()));
     }
 
     private static void appendRow(StringBuilder page, String first, String second) {

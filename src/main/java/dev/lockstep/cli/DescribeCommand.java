@@ -2,61 +2,44 @@ package dev.lockstep.cli;
 
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.Texts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
 
-/// Generates the man page, the page of commands and the completion from the commands' help texts.
+/// Generates the man pages, the page of commands and the completion from the commands' help texts.
 @Command(
         name = "describe",
         hidden = true,
         description = "Print the man page, docs/commands.md or the completion for bash.")
 final class DescribeCommand implements Callable<Integer> {
-    private static final int COLUMNS = 76;
-
     @Option(names = "--completion", description = "Print the completion for bash.")
     private boolean isCompletion;
 
     @Option(names = "--markdown", description = "Print docs/commands.md.")
     private boolean isMarkdown;
 
+    @Option(names = "--man", paramLabel = "DIR", description = "Write all man pages into this directory.")
+    private @Nullable Path manDirectory;
+
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         CommandLine program = Lockstep.withAllCommands();
-        System.out.print(
-                isCompletion ? Texts.read("completion/bash") : isMarkdown ? CommandsPage.of(program) : manual(program));
-        return ExitCode.OK;
-    }
-
-    private static String manual(CommandLine program) {
-        StringBuilder page = new StringBuilder(".TH LOCKSTEP 1 \"\" \"" + Lockstep.version() + "\"\n")
-                .append(".SH NAME\nlockstep \\- a folder that is the same on every node\n.SH SYNOPSIS\n")
-                .append("lockstep COMMAND [OPTIONS]\n.SH COMMANDS\n");
-        append(page, program, "");
-        page.append(".SH EXIT STATUS\n.nf\n");
-        program.getCommandSpec()
-                .usageMessage()
-                .exitCodeList()
-                .forEach((code, meaning) ->
-                        page.append(code).append("  ").append(escaped(meaning)).append('\n'));
-        return page.append(".fi\n.SH FILES\n/etc/lockstep/lockstep.toml\n").toString();
-    }
-
-    private static void append(StringBuilder page, CommandLine parent, String prefix) {
-        parent.getSubcommands().forEach((name, command) -> {
-            if (!command.getCommandSpec().usageMessage().hidden()) {
-                command.setUsageHelpWidth(COLUMNS);
-                page.append(".SS ").append(prefix).append(name).append("\n.nf\n");
-                page.append(escaped(command.getUsageMessage(Help.Ansi.OFF))).append(".fi\n");
-                append(page, command, prefix + name + " ");
+        if (manDirectory != null) {
+            Files.createDirectories(manDirectory);
+            for (Map.Entry<String, String> page : ManPages.of(program).entrySet()) {
+                Files.writeString(manDirectory.resolve(page.getKey()), page.getValue());
             }
-        });
-    }
-
-    /// Escapes a line for troff.
-    private static String escaped(String text) {
-        return text.replace("\\", "\\e").replace("-", "\\-").replaceAll("(?m)^([.'])", "\\\\&$1");
+        } else if (isCompletion) {
+            System.out.print(Texts.read("completion/bash"));
+        } else {
+            System.out.print(isMarkdown ? CommandsPage.of(program) : ManPages.overview(program));
+        }
+        return ExitCode.OK;
     }
 }

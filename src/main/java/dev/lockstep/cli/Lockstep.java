@@ -119,14 +119,10 @@ public final class Lockstep {
 
     private Lockstep() {}
 
-    static String version() {
-        return "lockstep " + Build.TEXT;
-    }
-
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {version()};
+            return new String[] {"lockstep " + Build.TEXT};
         }
     }
 
