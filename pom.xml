@@ -516,6 +516,7 @@
                 <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/src/jmh/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/src/dist/java</compileSourceRoot>
               </compileSourceRoots>
               <outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
               <showWarnings>true</showWarnings>
@@ -636,6 +637,8 @@
         <maven.test.skip>true</maven.test.skip>
         <!-- Another runtime, other caches: build.xml makes those. -->
         <train.skip>true</train.skip>
+        <!-- Of the Debian packages and RPMs: gzip, or none for a test that only installs them. -->
+        <dist.compression>gzip</dist.compression>
       </properties>
       <build>
         <plugins>
@@ -663,12 +666,40 @@
                   </arguments>
                 </configuration>
               </execution>
+              <execution>
+                <id>licences</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>java</executable>
+                  <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>src/dist/java/dev/lockstep/dist/Licences.java</argument>
+                    <argument>${project.basedir}</argument>
+                    <argument>${project.build.directory}/dist/home</argument>
+                  </arguments>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
+              <execution>
+                <id>list</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>list</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+                  <outputFile>${project.build.directory}/dependencies.txt</outputFile>
+                </configuration>
+              </execution>
               <execution>
                 <id>arm64</id>
                 <phase>package</phase>

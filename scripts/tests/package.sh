@@ -43,13 +43,15 @@ hub
 copy=${1:-$work/checkout}
 "$root/scripts/tests/copy.sh" "$copy"
 say "mvn -Pdist package"
-mvn -B -ntp -q -f "$copy" -Pdist package
+mvn -B -ntp -q -f "$copy" -Pdist -Ddist.compression=none package
 package=$(readlink -e -- "$copy"/target/lockstep_*_amd64.deb)
 archive=$(readlink -e -- "$copy"/target/lockstep-*-linux-amd64.tar.gz)
 commit=$(git -C "$copy" rev-parse HEAD | cut -c 1-8)
 version=$(dpkg-deb --field "$package" Version)
 check "the version of the package, $version, names the commit" test "${version##*.g}" = "$commit"
 check "that of the RPM is the same" test "$(rpm --query --queryformat '%{VERSION}' --package "$copy"/target/*.x86_64.rpm)" = "$version"
+check "the RPM has the man pages and the notices" \
+  test "$(rpm --query --list --package "$copy"/target/*.x86_64.rpm | grep -cE 'man1/lockstep(-sync)?\.1|doc/lockstep/NOTICES')" = 3
 
 for i in 1 2 3; do
   dir=$work/server$i
@@ -122,6 +124,10 @@ check "also with a new key" test "$(inside 1 systemctl show -P MainPID lockstep)
 check "documentation, alert rules and the role are installed" inside 1 \
   'cd /usr/share/doc/lockstep && test -s docs/monitor.md && test -s monitoring/alerts.yaml && test -s monitoring/grafana.json \
     && test -s deploy/cloud-init.yaml && test -s deploy/ansible/roles/lockstep/tasks/main.yaml'
+check "each command has a man page" inside 1 'for command in "" $(lockstep --help | sed -n "s/^  \([a-z][a-z-]*\)  .*/-\1/p"); do
+  zgrep -q "^.SH SYNOPSIS" "/usr/share/man/man1/lockstep$command.1.gz" && pages=$((pages + 1)) || exit; done; [ "$pages" -gt 30 ]'
+check "the README, the list of libraries and their notices are installed" inside 1 \
+  'cd /usr/share/doc/lockstep && test -s README.md && grep -q grpc-core LIBRARIES.md && grep -q "Luben Karavelov" NOTICES.txt'
 inside 1 'mv web.key web.crt /etc/lockstep && cat >>/etc/lockstep/lockstep.toml <<END
 https = "0.0.0.0:9443"
 https-certificate = "/etc/lockstep/web.crt"
@@ -293,4 +299,5 @@ page 3 'tar -xzf lockstep-*-linux-amd64.tar.gz -C /opt'
 page 3 'ln -s /opt/lockstep-*/lockstep /usr/local/bin/lockstep'
 page_until " runs: " 3 lockstep init --folder /srv/shared
 page 3 lockstep status
+check "it has the man pages and the notices" inside 3 'cd /opt/lockstep-* && test -s share/man/man1/lockstep-sync.1 && test -s NOTICES.txt'
 say "everything held"

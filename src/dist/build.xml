@@ -1,5 +1,6 @@
 <!-- Makes the archives and the packages. Before it runs, Maven has built the program in target/, linked its Java runtime into
-     target/dist/home/runtime, and put the native library for arm64 into target/dist/arm64. Those for arm64 use the machine's Java. -->
+     target/dist/home/runtime, and put the native library for arm64 into target/dist/arm64.
+     It has also written LIBRARIES.md and NOTICES.txt into target/dist/home. The builds for arm64 use the machine's Java. -->
 <project name="dist" default="dist" xmlns:if="ant:if">
   <property name="target" location="${project.build.directory}"/>
   <property name="dist" location="${target}/dist"/>
@@ -9,10 +10,19 @@
   <available property="has.rpmbuild" file="rpmbuild" filepath="${env.PATH}"/>
   <property file="${target}/classes/build.properties" prefix="identity"/>
   <property name="package.version" value="${identity.package}"/>
+  <condition property="rpm.payload" value="w0.ufdio" else="w6.gzdio">
+    <equals arg1="${dist.compression}" arg2="none"/>
+  </condition>
 
   <target name="dist" depends="program, cache, documents, arm64">
     <taskdef name="deb" classname="org.vafer.jdeb.ant.DebAntTask" classpathref="maven.plugin.classpath"/>
-    <gzip src="${home}/share/lockstep.1" destfile="${dist}/lockstep.1.gz"/>
+    <copy todir="${dist}/man1">
+      <fileset dir="${home}/share/man/man1"/>
+    </copy>
+    <exec executable="gzip" failonerror="true">
+      <arg line="--best --no-name --recursive"/>
+      <arg file="${dist}/man1"/>
+    </exec>
     <pack from="${home}" architecture="amd64" machine="x86_64" java=""/>
     <pack from="${dist}/arm64" architecture="arm64" machine="aarch64" java=", openjdk-25-jre-headless | temurin-25-jre | temurin-25-jdk"/>
   </target>
@@ -60,8 +70,9 @@
 
   <target name="documents">
     <mkdir dir="${home}/share"/>
-    <exec executable="${home}/lockstep" output="${home}/share/lockstep.1" failonerror="true">
+    <exec executable="${home}/lockstep" failonerror="true">
       <arg value="describe"/>
+      <arg value="--man=${home}/share/man/man1"/>
     </exec>
     <exec executable="${home}/lockstep" output="${home}/share/lockstep.bash" failonerror="true">
       <arg value="describe"/>
@@ -72,7 +83,7 @@
     <copy todir="${home}/share">
       <fileset dir="src/main/resources" includes="lockstep.toml"/>
       <fileset dir="src/dist" includes="*.service"/>
-      <fileset dir="." includes="docs/**,deploy/**,monitoring/alerts.yaml,monitoring/grafana.json"/>
+      <fileset dir="." includes="*.md,docs/**,deploy/**,monitoring/alerts.yaml,monitoring/grafana.json"/>
     </copy>
   </target>
 
@@ -104,8 +115,9 @@
           <filter token="java" value="@{java}"/>
         </filterset>
       </copy>
-      <deb destfile="${target}/lockstep_${package.version}_@{architecture}.deb" control="${dist}/control-@{architecture}">
-        <data type="archive" src="${archive}" excludes="${name}/share/**,${name}/LICENSE">
+      <deb destfile="${target}/lockstep_${package.version}_@{architecture}.deb" control="${dist}/control-@{architecture}"
+           compression="${dist.compression}">
+        <data type="archive" src="${archive}" excludes="${name}/share/**">
           <mapper type="perm" strip="1" prefix="usr/lib/lockstep"/>
         </data>
         <link name="usr/bin/lockstep" target="../lib/lockstep/lockstep"/>
@@ -115,9 +127,14 @@
         <data type="file" src="${home}/share/lockstep.bash" dst="usr/share/bash-completion/completions/lockstep"/>
         <data type="file" src="${home}/share/lockstep.zsh" dst="usr/share/zsh/vendor-completions/_lockstep"/>
         <data type="file" src="${home}/share/lockstep.fish" dst="usr/share/fish/vendor_completions.d/lockstep.fish"/>
-        <data type="file" src="${dist}/lockstep.1.gz" dst="usr/share/man/man1/lockstep.1.gz"/>
+        <data type="directory" src="${dist}/man1">
+          <mapper type="perm" prefix="usr/share/man/man1"/>
+        </data>
         <data type="file" src="LICENSE" dst="usr/share/doc/lockstep/copyright"/>
-        <data type="directory" src="${home}/share" includes="docs/**,deploy/**,monitoring/**">
+        <data type="directory" src="${home}/share" includes="*.md,docs/**,deploy/**,monitoring/**">
+          <mapper type="perm" prefix="usr/share/doc/lockstep"/>
+        </data>
+        <data type="directory" src="${home}" includes="LICENSE,LIBRARIES.md,NOTICES.txt">
           <mapper type="perm" prefix="usr/share/doc/lockstep"/>
         </data>
       </deb>
@@ -126,7 +143,7 @@
         <arg value="--define=_topdir ${dist}/rpm"/>
         <arg value="--define=_rpmdir ${target}"/>
         <arg value="--define=_rpmfilename lockstep-${package.version}.@{machine}.rpm"/>
-        <arg value="--define=_binary_payload w6.gzdio"/>
+        <arg value="--define=_binary_payload ${rpm.payload}"/>
         <arg value="--define=archive ${archive}"/>
         <arg value="--define=program_version ${package.version}"/>
       </exec>

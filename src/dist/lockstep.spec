@@ -27,8 +27,10 @@ install -D -m 644 -t %{buildroot}/usr/lib/systemd/system "$home"/share/*.service
 install -D -m 644 "$home/share/lockstep.bash" %{buildroot}/usr/share/bash-completion/completions/lockstep
 install -D -m 644 "$home/share/lockstep.zsh" %{buildroot}/usr/share/zsh/site-functions/_lockstep
 install -D -m 644 "$home/share/lockstep.fish" %{buildroot}/usr/share/fish/vendor_completions.d/lockstep.fish
-install -D -m 644 -t %{buildroot}/usr/share/man/man1 "$home/share/lockstep.1"
-mv "$home/LICENSE" "$home/share/docs" "$home/share/deploy" "$home/share/monitoring" %{buildroot}/usr/share/doc/lockstep
+install -D -m 644 -t %{buildroot}/usr/share/man/man1 "$home"/share/man/man1/*
+gzip --best --no-name %{buildroot}/usr/share/man/man1/*
+cp "$home/LICENSE" "$home/LIBRARIES.md" "$home/NOTICES.txt" %{buildroot}/usr/share/doc/lockstep
+mv "$home"/share/*.md "$home/share/docs" "$home/share/deploy" "$home/share/monitoring" %{buildroot}/usr/share/doc/lockstep
 rm -r "$home/share"
 
 %pre
@@ -57,5 +59,5 @@ fi
 /usr/share/bash-completion/completions/lockstep
 /usr/share/zsh/site-functions/_lockstep
 /usr/share/fish/vendor_completions.d/lockstep.fish
-/usr/share/man/man1/lockstep.1
+/usr/share/man/man1/lockstep*.1.gz
 %doc /usr/share/doc/lockstep
