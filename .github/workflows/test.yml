@@ -1,0 +1,38 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: sudo apt-get update -qq && sudo apt-get install -qq pyflakes3 rpm shellcheck
+      # The tests that need root are skipped here, which must not fail the run.
+      - run: CI=false ./test
+
+  # It needs root on Debian with cgroup v1, which hosted runners lack. The variable RUNNER is the label of such a machine,
+  # with Maven, a JDK 25 and Helm. Code of pull requests does not run there.
+  all:
+    if: github.event_name == 'push' && vars.RUNNER != ''
+    runs-on: ${{ vars.RUNNER }}
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: .ci/run

@@ -1,0 +1,85 @@
+#!/usr/bin/env bash
+# Runs scripts/build/release.sh with a Docker engine on a machine of scripts/tests/machines.sh, and checks what it has made.
+#
+#   sudo scripts/tests/release.sh DIRECTORY     a checkout without uncommitted changes; the release stays in its target/release
+#
+# There is no network, so `mvn -Pdist package` has to have run before. The base of the image for amd64 is the Debian that
+# .ci/install-docker has unpacked. That for arm64 is empty, and the image is not run.
+# Exit status 0 means that everything held.
+set -eu -o pipefail
+
+root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
+checkout=$(readlink -e -- "${1:?name a checkout}")
+# shellcheck source=scripts/tests/machines.sh
+. "$root/scripts/tests/machines.sh"
+isolate "$@"
+
+version=$("$checkout/scripts/build/version.sh")
+commit=$(git -C "$checkout" rev-parse HEAD | cut -c 1-8)
+release=$checkout/target/release
+
+docker() { on host docker "$@"; }
+
+# prints ARCHIVE PATH: a file of one of the release's archives or packages.
+prints() {
+  case $1 in
+    *.deb) dpkg-deb --fsys-tarfile "$release/$1" | tar --extract --to-stdout --wildcards "*usr/$2" ;;
+    *.rpm) rpm2archive - <"$release/$1" | tar --extract --gzip --to-stdout --wildcards "*usr/$2" ;;
+    *) tar --extract --gzip --to-stdout --file "$release/$1" "lockstep-$version/$2" ;;
+  esac
+}
+
+# contains ARCHIVE DIRECTORY MAN_PAGE
+contains() {
+  check "$1 has the notices" '' cmp "$release/NOTICES.txt" <(prints "$1" "$2NOTICES.txt")
+  check "$1 has man pages" ".TH LOCKSTEP.*" eval "prints $1 'share/man/man1/$3' | zcat --force"
+}
+
+# The training runs a cluster.
+ip link set lo up
+start_machine host
+start_docker host
+tar --create --files-from /dev/null | docker import --platform linux/arm64 - eclipse-temurin:25-jre >/dev/null
+
+# The client that was unpacked with that engine, and no settings of the user.
+export DOCKER_CONFIG=$machines/client DOCKER_HOST=unix:///proc/${first_process[host]}/root/run/docker.sock
+unset DOCKER_CONTEXT
+mkdir "$DOCKER_CONFIG"
+ln -s "$systems/machine/usr/bin/docker" "$systems/machine/usr/libexec/docker/cli-plugins" "$DOCKER_CONFIG"
+PATH=$DOCKER_CONFIG:$PATH:$root/target/helm/bin
+
+line='release.sh: [^[:cntrl:]]*'
+check "a tag of another version is refused" "${line}does not fit${line#* }" fails "$checkout/scripts/build/release.sh" v0.0.1
+check "without an engine, one line says so" "${line}no Docker engine${line#* }" \
+  fails env "DOCKER_HOST=unix://$machines/none" "$checkout/scripts/build/release.sh"
+"$checkout/scripts/build/release.sh" "v$version"
+
+cd -- "$release"
+check "the checksums hold" '' sha256sum --check --quiet SHA256SUMS
+check "they cover all other files" "$(printf '%s\n' * | grep -cvx SHA256SUMS)" grep -c . SHA256SUMS
+check "the list has libraries of each kind" 5 grep -cE 'zstd-jni \| 1|:marked |:picocli |:grpc-core |^\| OpenJDK' LIBRARIES.md
+for kind in amd64:x86_64 arm64:aarch64; do
+  deb=lockstep_${version}_${kind%:*}.deb rpm=lockstep-$version.${kind#*:}.rpm
+  check "$deb has the version" "${version/-/\~}\+.*\.g$commit" dpkg-deb --field "$deb" Version
+  check "$rpm has the same" '' test "$output" = "$(rpm --query --queryformat '%{VERSION}' --package "$rpm")"
+  contains "$deb" lib/lockstep/ lockstep-sync.1.gz
+  contains "$rpm" lib/lockstep/ lockstep-sync.1.gz
+  contains "lockstep-$version-linux-${kind%:*}.tar.gz" '' lockstep-sync.1
+done
+
+for architecture in arm64 amd64; do
+  docker image rm --force "lockstep:$version" >/dev/null
+  check "the image for $architecture loads" "Loaded image: lockstep:$version" docker load <"lockstep-$version-image-$architecture.tar.gz"
+  check "it is marked as such" "$architecture" docker inspect --format '{{.Architecture}}' "lockstep:$version"
+done
+check "it has the notices" '' cmp NOTICES.txt <(docker run --rm --entrypoint cat "lockstep:$version" /opt/lockstep/NOTICES.txt)
+docker run --detach --name one --env LOCKSTEP_LISTEN=127.0.0.1:8001 --cap-add LEASE --volume one:/srv "lockstep:$version" >/dev/null
+check "it names the version" ".*$version \($commit\)" docker exec one lockstep --version
+check "it sets a node up" '.*' docker exec one lockstep init --no-start
+await "the node answers" docker exec one lockstep members
+check "the node names the version" ".*\"version\":\"$version\".*" docker exec one lockstep members --json
+
+check "the chart passes the linter" '.*0 chart.s. failed' helm lint --strict "lockstep-$version.tgz"
+check "it uses that image" ".*image: \"lockstep:$version\".*" helm template "lockstep-$version.tgz"
+check "the manifest is that of the checkout" '' cmp "lockstep-$version-kubernetes.yaml" "$checkout/deploy/kubernetes.yaml"
+echo "everything held"
