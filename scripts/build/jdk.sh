@@ -7,7 +7,7 @@ for candidate in "${JAVA_HOME:-/none}" /usr/lib/jvm/* ""; do
   fi
 done
 if [ -z "$candidate" ]; then
-  echo "${0##*/}: no JDK 25 in JAVA_HOME or /usr/lib/jvm; README.md says how to install one" >&2
+  echo "${0##*/}: no JDK 25 in JAVA_HOME or /usr/lib/jvm; CONTRIBUTING.md says how to install one" >&2
   exit 1
 fi
 export JAVA_HOME=$candidate
