@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import assert from 'node:assert/strict';
@@ -11,6 +11,8 @@ import { browser, close, everywhere, inWholeBrowser, open, said, test } from './
 
 /** How many files the large folder has, and its largest directory. */
 const [MANY, IN_ONE] = (process.env.FILES ?? '12000,10500').split(',').map(Number);
+
+const MANUAL = join(import.meta.dirname, '../../../docs');
 
 const real = new RealNode();
 /** The node is started for the first test that needs it. */
@@ -269,6 +271,60 @@ async function previews() {
     }));
 }
 
+/** Runs in the page. What makes the tables of a Markdown file hard to read. */
+function flawsOfTables() {
+    const article = document.querySelector('article');
+    const flaws = [];
+    for (const table of article.querySelectorAll('table')) {
+        if (table.getBoundingClientRect().right > innerWidth) flaws.push(`too wide: ${table.rows[0].textContent}`);
+        const texts = document.createTreeWalker(table, NodeFilter.SHOW_TEXT);
+        while (texts.nextNode())
+            for (const word of texts.currentNode.data.matchAll(/(?<!\S)[a-z]{2,12}(?!\S)/gi)) {
+                const range = new Range();
+                range.setStart(texts.currentNode, word.index);
+                range.setEnd(texts.currentNode, word.index + word[0].length);
+                if (range.getClientRects().length > 1) flaws.push(`broken: ${word[0]}`);
+            }
+    }
+    return article.scrollWidth > article.clientWidth ? [...flaws, 'the page scrolls sideways'] : flaws;
+}
+
+async function manual() {
+    await task('every page of the manual can be read, and its links lead to their sections', async () => {
+        cpSync(MANUAL, inFolder('manual'), { recursive: true });
+        sync();
+        const page = await visit('files/manual/');
+        const section = name => page.locator('article').getByRole('heading', { name, exact: true });
+        const read = async name => {
+            await page.evaluate(path => location.assign(`#files/manual/${path}`), name);
+            await section(readFileSync(join(MANUAL, name), 'utf8').match(/^# (.*)/)[1].replaceAll('`', '')).waitFor();
+        };
+        await read('history.md');
+        await everywhere(page, 'day-manual');
+        const pages = readdirSync(MANUAL).filter(name => name.endsWith('.md'));
+        assert.ok(pages.length > 30);
+        for (const name of pages) {
+            await read(name);
+            for (const width of [360, 768, 1440]) {
+                await page.setViewportSize({ width, height: 900 });
+                assert.deepEqual(await page.evaluate(flawsOfTables), [], `${name} at ${width} px`);
+            }
+        }
+
+        const leadsTo = async (link, heading) => {
+            await page.locator('article').getByRole('link', { name: link }).first().click();
+            await page.waitForFunction(
+                element => element.getBoundingClientRect().top < innerHeight / 2,
+                await section(heading).elementHandle(),
+            );
+        };
+        await read('history.md');
+        await leadsTo('returns a directory or the whole folder', 'Everything as it was');
+        await leadsTo('generated file', 'Generated files');
+        await close(page);
+    });
+}
+
 async function drop(page, paths) {
     const browserSide = await page.context().newCDPSession(page);
     const data = { items: [], files: paths, dragOperationsMask: 1 };
@@ -377,7 +433,7 @@ async function uploads() {
 async function behindProxy() {
     await task('the page works behind nginx, below a prefix', async () => {
         const address = await freeAddress();
-        const manual = readFileSync(join(import.meta.dirname, '../../../docs/dashboard.md'), 'utf8');
+        const manual = readFileSync(join(MANUAL, 'dashboard.md'), 'utf8');
         const location = manual
             .match(/```nginx\n(.*?)```/s)[1]
             .replace('http://127.0.0.1:9001', real.address)
@@ -467,6 +523,7 @@ export async function workingDay() {
         await list();
         await volumes();
         await previews();
+        await manual();
         await uploads();
     } finally {
         await real.stop();

@@ -5,6 +5,30 @@ import { directoryOf, link, named } from './format.js';
 import { kindOf } from './kinds.js';
 import * as folder from './folder.js';
 
+/** A table with more letters in a row than that is too wide for a phone. */
+const ROW_LETTERS_MAX = 40;
+
+await new Promise(loaded => {
+    const sheet = Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'markdown.css' });
+    document.head.append(Object.assign(sheet, { onload: loaded, onerror: loaded }));
+});
+
+/** The section of another file that a link has named, until its heading is drawn. */
+let wanted = null;
+customElements.define(
+    'markdown-heading',
+    class extends HTMLElement {
+        connectedCallback() {
+            if (this.dataset.section !== wanted) return;
+            wanted = null;
+            requestAnimationFrame(() => this.scrollIntoView());
+        }
+    },
+);
+
+/** The name of a heading in links, as on GitHub. */
+const sectionOf = heading => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-');
+
 const letters = text =>
     text.replace(/&#?\w+;/g, entity => new DOMParser().parseFromString(`x${entity}`, 'text/html').body.textContent.slice(1));
 
@@ -22,29 +46,51 @@ function pathOf(address, directory) {
     return names.join('/');
 }
 
-function anchor(href, content, directory) {
-    const path = pathOf(href, directory);
-    if (path !== null) return html`<a href=${link('files', path)}>${content}</a>`;
-    return /^(https?|mailto):/i.test(href) ? html`<a href=${href} target="_blank" rel="noreferrer">${content}</a>` : content;
+function anchor(href, content, file) {
+    const path = href.startsWith('#') ? file : pathOf(href, directoryOf(file));
+    if (path === null)
+        return /^(https?|mailto):/i.test(href) ? html`<a href=${href} target="_blank" rel="noreferrer">${content}</a>` : content;
+    const section = href.split('#')[1] ?? null;
+    const follow = click => {
+        wanted = path === file ? null : section;
+        if (path !== file) return;
+        click.preventDefault();
+        click.target.closest('article').querySelector(`[data-section="${CSS.escape(section)}"]`)?.scrollIntoView();
+    };
+    return html`<a href=${link('files', path)} @click=${follow}>${content}</a>`;
 }
 
-function picture({ href, text }, directory) {
-    const path = pathOf(href, directory);
+function picture({ href, text }, file) {
+    const path = pathOf(href, directoryOf(file));
     return path && kindOf(path) === 'picture'
         ? html`<img src=${folder.download(path, null, null, { show: true })} alt=${text} loading="lazy" />`
-        : anchor(href, text || href, directory);
+        : anchor(href, text || href, file);
 }
 
-function page(tokens, directory) {
+/** @param all draws the tokens of a cell */
+function table({ header, rows }, all) {
+    const isWordy = [header, ...rows].some(row => row.map(cell => cell.text).join('').length > ROW_LETTERS_MAX);
+    const title = ({ text, align, tokens }) => (text ? html`<th class=${align ?? ''}>${all(tokens)}</th>` : html`<td></td>`);
+    const cell = ({ text, align, tokens }, i) =>
+        html`<td class=${align ?? ''} data-label=${(text && header[i].text.replace(/[`*]/g, '')) || nothing}>${all(tokens)}</td>`;
+    return html`<div class=${isWordy ? 'table wordy' : 'table'} tabindex="0">
+        <table>
+            <thead><tr>${header.map(title)}</tr></thead>
+            <tbody>${rows.map(row => html`<tr>${row.map(cell)}</tr>`)}</tbody>
+        </table>
+    </div>`;
+}
+
+function page(tokens, file) {
     const all = parts => parts.map(one);
     const items = token => token.items.map(item => html`<li>${all(item.tokens)}</li>`);
-    const row = cells => html`<tr>${cells.map(cell => (cell.header ? html`<th class=${cell.align ?? ''}>${all(cell.tokens)}</th>` : html`<td class=${cell.align ?? ''}>${all(cell.tokens)}</td>`))}</tr>`;
     const SHAPES = {
         space: () => nothing,
         def: () => nothing,
         hr: () => html`<hr />`,
         br: () => html`<br />`,
-        heading: token => html`<p role="heading" aria-level=${token.depth + 2}>${all(token.tokens)}</p>`,
+        heading: token =>
+            html`<markdown-heading role="heading" aria-level=${token.depth + 2} data-section=${sectionOf(token.text)}>${all(token.tokens)}</markdown-heading>`,
         paragraph: token => html`<p>${all(token.tokens)}</p>`,
         blockquote: token => html`<blockquote>${all(token.tokens)}</blockquote>`,
         code: token => html`<pre>${token.text}</pre>`,
@@ -54,9 +100,9 @@ function page(tokens, directory) {
         del: token => html`<del>${all(token.tokens)}</del>`,
         checkbox: token => (token.checked ? '☑ ' : '☐ '),
         list: token => (token.ordered ? html`<ol start=${token.start}>${items(token)}</ol>` : html`<ul>${items(token)}</ul>`),
-        table: token => html`<table>${row(token.header)}${token.rows.map(row)}</table>`,
-        link: token => anchor(token.href, all(token.tokens), directory),
-        image: token => picture(token, directory),
+        table: token => table(token, all),
+        link: token => anchor(token.href, all(token.tokens), file),
+        image: token => picture(token, file),
         text: token => (token.tokens ? all(token.tokens) : letters(token.text)),
     };
     function one(token) {
@@ -65,4 +111,4 @@ function page(tokens, directory) {
     return all(tokens);
 }
 
-export const markdown = (text, path) => page(Lexer.lex(text.replace(/^\ufeff/, '')), directoryOf(path));
+export const markdown = (text, path) => page(Lexer.lex(text.replace(/^\ufeff/, '')), path);
