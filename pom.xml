@@ -333,7 +333,7 @@
               <outputDirectory>${project.build.directory}/generated-sources/picocli</outputDirectory>
             </configuration>
           </execution>
-          <!-- The two libraries of the dashboard's pages, with their licences. -->
+          <!-- The libraries of the dashboard's pages, with their licences. -->
           <execution>
             <id>lit-html</id>
             <phase>generate-resources</phase>
@@ -367,6 +367,24 @@
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                       <pattern>^LICENSE$</pattern>
                       <replacement>marked.LICENSE</replacement>
+                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>diff</artifactId>
+                  <version>5.1.0</version>
+                  <includes>META-INF/resources/webjars/*/*/lib/index.es6.js,META-INF/resources/webjars/*/*/LICENSE</includes>
+                  <outputDirectory>${project.build.outputDirectory}/dashboard</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      <pattern>^LICENSE$</pattern>
+                      <replacement>diff.LICENSE</replacement>
+                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      <pattern>^index.es6.js$</pattern>
+                      <replacement>diff.js</replacement>
                     </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   </fileMappers>
                 </artifactItem>

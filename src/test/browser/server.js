@@ -112,7 +112,7 @@ export class RecordedNode {
     }
 
     #page(name, response) {
-        const directory = /^\/(lit-html|marked)/.test(name) ? LIBRARY : PAGES;
+        const directory = /^\/(lit-html|marked|diff)/.test(name) ? LIBRARY : PAGES;
         response.writeHead(200, {
             'Content-Type': TYPES[extname(name)],
             'Content-Security-Policy': POLICY,

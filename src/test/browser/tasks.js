@@ -98,6 +98,19 @@ async function looking() {
         await close(page);
     });
 
+    await test('a comparison of long texts marks only the lines that differ', async () => {
+        const page = await open('overview');
+        const lines = Array.from({ length: 10_000 }, (_, i) => `line ${i}`);
+        const edited = ['a new first line', ...lines.slice(0, -1), 'another last line'];
+        await page.route(/v1\/files\/tables\/long\.txt/, route =>
+            route.fulfill({ body: (route.request().url().includes('104.0') ? edited : lines).join('\n') }),
+        );
+        await page.evaluate(() => location.assign('#history/tables/long.txt'));
+        await page.getByText('a new first line').waitFor();
+        assert.equal(await page.locator('.differs').count(), 2);
+        await close(page);
+    });
+
     await test('on a phone the sides of a comparison have numbers', async () => {
         const page = await open('conflicts');
         await page.getByText('64m').waitFor();

@@ -3,12 +3,15 @@ import { html, nothing } from './lit-html.js';
 import { many } from './format.js';
 import { draw } from './state.js';
 
-/** Above that many pairs of lines all of them count as differing. */
-const PAIRS_MAX = 4_000_000;
+/** If more lines than that have changed places, the texts are compared line by line: the search would take seconds. */
+const EDITS_MAX = 1_000;
 const LINES_MAX = 2_000;
 /** Equal lines that are shown beside a difference, and how many more are folded. */
 const AROUND = 3;
 const FOLDED_MIN = 6;
+
+/** Of jsdiff, which is loaded with the first comparison of texts. */
+let diffArrays = null;
 
 /** Rows of `[left, right]`; null where a side has no such line. */
 function rows(left, right) {
@@ -26,34 +29,18 @@ function rows(left, right) {
     ];
 }
 
-/** By their longest common subsequence. */
+/** By Myers' algorithm. Its time grows with the differences, so it does not get the lines that only one side has. */
 function differing(a, b) {
-    if (a.length * b.length > PAIRS_MAX) return paired(a, b);
-    const width = b.length + 1;
-    const common = new Uint16Array((a.length + 1) * width);
-    for (let i = a.length - 1; i >= 0; i--) {
-        for (let j = b.length - 1; j >= 0; j--) {
-            common[i * width + j] =
-                a[i] === b[j]
-                    ? common[(i + 1) * width + j + 1] + 1
-                    : Math.max(common[(i + 1) * width + j], common[i * width + j + 1]);
-        }
-    }
-    const found = [];
-    let onlyA = [];
-    let onlyB = [];
-    let i = 0;
-    let j = 0;
-    while (i < a.length || j < b.length) {
-        if (i < a.length && j < b.length && a[i] === b[j]) {
-            found.push(...paired(onlyA, onlyB), [a[i++], b[j++]]);
-            onlyA = [];
-            onlyB = [];
-        } else if (j === b.length || (i < a.length && common[(i + 1) * width + j] >= common[i * width + j + 1]))
-            onlyA.push(a[i++]);
-        else onlyB.push(b[j++]);
-    }
-    return [...found, ...paired(onlyA, onlyB)];
+    const shared = (lines, others) => lines.filter(line => others.has(line));
+    const parts = diffArrays(shared(a, new Set(b)), shared(b, new Set(a)), { maxEditLength: EDITS_MAX }) ?? [];
+    const common = parts.flatMap(part => (part.added || part.removed ? [] : part.value));
+    let [i, j] = [0, 0];
+    const found = common.flatMap(line => {
+        const [fromA, fromB] = [i, j];
+        [i, j] = [a.indexOf(line, i) + 1, b.indexOf(line, j) + 1];
+        return [...paired(a.slice(fromA, i - 1), b.slice(fromB, j - 1)), [line, line]];
+    });
+    return [...found, ...paired(a.slice(i), b.slice(j))];
 }
 
 const paired = (a, b) => Array.from({ length: Math.max(a.length, b.length) }, (_, i) => [a[i] ?? null, b[i] ?? null]);
@@ -115,6 +102,13 @@ const stretch = part =>
 let last = {};
 /** The page is drawn often, the texts seldom change. */
 function texts(left, right) {
+    if (!diffArrays) {
+        import('./diff.js').then(library => {
+            diffArrays = library.diffArrays;
+            draw();
+        });
+        return html`<div class="diff"></div>`;
+    }
     if (last.left !== left || last.right !== right) last = { left, right, parts: stretches(rows(left, right)) };
     const isLong = last.parts.some(part => !part.isFolded && part.rows.length > LINES_MAX);
     const isSame = last.parts.every(part => part.rows.every(([a, b]) => a === b));
