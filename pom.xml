@@ -183,6 +183,12 @@
       <version>1.5.0</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.7</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The compiler's own checks, for the test that they are awake. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>

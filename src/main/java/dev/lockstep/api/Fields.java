@@ -45,6 +45,14 @@ final class Fields {
         return new Fields(allowed, false);
     }
 
+    /// The names, with those of inner fields as in `found.path`.
+    Stream<String> names() {
+        return allowed.entrySet().stream()
+                .flatMap(field -> Stream.concat(
+                        Stream.of(field.getKey()),
+                        field.getValue().names().map(inner -> field.getKey() + "." + inner)));
+    }
+
     JsonNode shown(JsonNode value) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         if (value.isObject()) {

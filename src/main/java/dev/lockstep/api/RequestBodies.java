@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The bodies of POST requests, which commands write and handlers read by [RecordJson]. Handlers validate them, and
-/// take `timeoutMillis` from [ApiCall#timeout]. docs/api.md explains the fields.
+/// take `timeoutMillis` from [ApiCall#timeout]. docs/openapi.yaml has the fields.
 public final class RequestBodies {
     private RequestBodies() {}
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The answers that handlers send and commands read by [RecordJson], apart from those that are records of the package
-/// which has the facts. docs/api.md explains the fields.
+/// which has the facts. docs/openapi.yaml has the fields.
 public final class Responses {
     private Responses() {}
 

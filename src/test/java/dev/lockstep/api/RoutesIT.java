@@ -7,7 +7,6 @@ import dev.lockstep.it.Shell;
 import dev.lockstep.overview.ClusterView;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,8 +28,7 @@ final class RoutesIT {
     }
 
     @Test
-    void everyRouteRefusesWeakerRolesAndIsInTheManual() throws Exception {
-        String manual = Files.readString(Path.of("docs/api.md"));
+    void everyRouteRefusesWeakerRoles() throws Exception {
         try (LoneNode node = new LoneNode(home)) {
             Map<Role, String> secrets = new EnumMap<>(Map.of(Role.ANYBODY, "unknown"));
             for (Role role : List.of(Role.READ, Role.WRITE)) {
@@ -41,10 +39,6 @@ final class RoutesIT {
                         JsonMapper.shared().readTree(added).path("command").asString());
             }
             for (Route route : node.routes()) {
-                assertThat(manual)
-                        .contains(route.path()
-                                .replaceFirst("^/v1/(members|access|deletions)/.*", "/v1/$1")
-                                .replaceFirst("/$", ""));
                 assertThat(route.method().equals("GET") || route.role().includes(Role.WRITE))
                         .as("%s", route)
                         .isTrue();
