@@ -12,6 +12,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ManualTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
@@ -50,6 +52,37 @@ final class ManualTest {
         }
         assertThat(pages).hasSizeGreaterThan(30);
         assertThat(broken).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"docs, docs", "docs, docs/inside", "docs/inside/adr, docs/inside/adr"})
+    void indexListsEveryPage(String home, String directory) throws IOException {
+        Path index = Path.of(home, "README.md");
+        List<Path> listed = LINK.matcher(Files.readString(index))
+                .results()
+                .map(link -> index.resolveSibling(link.group(1)))
+                .toList();
+        assertThat(files(directory, 1, ".md"))
+                .filteredOn(page -> !page.equals(index))
+                .isNotEmpty()
+                .isSubsetOf(listed);
+    }
+
+    @Test
+    void everyGuaranteeHasLimitsAndTests() throws IOException {
+        List<Path> tests = files("src/test", 10, ".java");
+        String page = Files.readString(Path.of("docs/guarantees.md"));
+        assertThat(Stream.of(page.split("\n### ")).skip(1))
+                .isNotEmpty()
+                .allSatisfy(guarantee -> assertThat(guarantee).contains("*Limits:* ", "*Tests:* `"));
+        assertThat(TYPE.matcher(page).results())
+                .isNotEmpty()
+                .allSatisfy(named -> assertThat(tests.stream().filter(file -> file.endsWith(named.group(1) + ".java")))
+                        .as(named.group())
+                        .singleElement()
+                        .satisfies(file -> assertThat(file)
+                                .content()
+                                .contains(named.group(2) == null ? "@Test" : "void " + named.group(2) + "(")));
     }
 
     @Test
