@@ -15,7 +15,7 @@ root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 . "$root/scripts/tests/kubernetes_cluster.sh"
 
 steps=(sharing refusal moving reading deleted_pod killed_node empty_disk cut_off no_majority deleted_claim full_disk
-  other_nodes application uninstall manifest)
+  other_nodes application uninstall manifest few_nodes recovery)
 nodes=(node1 node2 node3)
 
 # --- judging ---
@@ -494,6 +494,45 @@ manifest() {
   tidy
   erase
   check "the chart is installed again" '.*' install_chart
+}
+
+# Taints keep the DaemonSet from the other machines.
+few_nodes() {
+  erase
+  kubectl taint node node1 node3 test=away:NoSchedule >/dev/null
+  check "the chart is installed on one blank machine" '.*' install_chart
+  check "its pod is ready" '.*' rolled_out
+  check "it is the only member" node2 members node2
+  claim app
+  pod first node2 app 'echo first >first; echo written'
+  soon "a pod writes" written kubectl logs first
+  kubectl taint node node3 test- >/dev/null
+  pod second node3 app 'cat first; echo second >second'
+  soon "a pod on a second machine has the file" first kubectl logs second
+  soon "and writes" second inside first 'cat second'
+  soon "both machines vote" 'node2 node3' members node2
+  kubectl taint node node1 test- >/dev/null
+}
+
+recovery() {
+  local node
+  claim app
+  pod old node1 app 'echo old >old; echo written'
+  soon "a pod writes" written kubectl logs old
+  for node in node2 node3; do
+    kill_machine "$node"
+    wipe "$node"
+  done
+  start_node node2
+  start_node node3
+  check "two disks are lost, and the third node is stopped" '' kubectl exec --namespace lockstep "$(pod_on node1)" -- \
+    sh -c 'touch /srv/.lockstep/kubernetes/hold; kill 1'
+  soon "its container has restarted, and waits" '.*does not start until.*' log_on node1
+  check "it recovers" '.*' kubectl exec --namespace lockstep "$(pod_on node1)" -- \
+    sh -c 'lockstep recover --yes && rm /srv/.lockstep/kubernetes/hold'
+  pod new node3 app 'cat old; echo new >new'
+  soon "a pod on a blank machine has the file" old kubectl logs new
+  soon "and writes to the pod that ran on" new inside old 'cat new'
 }
 
 # --- the cluster ---
