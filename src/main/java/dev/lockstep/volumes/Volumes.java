@@ -47,14 +47,7 @@ public final class Volumes {
     /// Returns when the directory is in this node's folder. One that exists already keeps its files, and a live
     /// volume its labels.
     public void create(VolumeName name, Map<String, String> labels) throws IOException {
-        for (Recorded other : records.all(Reading.AGREED)) {
-            Volume volume = other.volume();
-            if (volume.name().overlaps(name) && volume.state() != State.REMOVED) {
-                throw new VolumeRefused(
-                        Reason.TAKEN,
-                        name + " would share a directory with the volume " + volume.name() + ": take another name");
-            }
-        }
+        requireApart(name, "take another name");
         Volume fresh = new Volume(name, State.LIVE, List.of(), labels);
         VolumeRecords.repeat(name, () -> {
             Optional<Recorded> read = records.read(name, Reading.AGREED);
@@ -69,6 +62,18 @@ public final class Volumes {
         });
         node.makeDirectory(name.path());
         var _ = gather(name, GATHER_MAX);
+    }
+
+    /// The removal of a volume would delete one inside it, whoever uses that.
+    private void requireApart(VolumeName name, String remedy) throws IOException {
+        for (Recorded other : records.all(Reading.AGREED)) {
+            Volume volume = other.volume();
+            if (volume.name().overlaps(name) && volume.state() != State.REMOVED) {
+                throw new VolumeRefused(
+                        Reason.TAKEN,
+                        name + " would share a directory with the volume " + volume.name() + ": " + remedy);
+            }
+        }
     }
 
     /// Deletes the directory on all machines. Its files stay in the history. Does nothing for an unknown name.
@@ -144,6 +149,7 @@ public final class Volumes {
                 case LIVE -> true;
                 case REMOVING -> continueRemoval(read);
                 case REMOVED -> {
+                    requireApart(name, "remove that first");
                     node.rewind(name.path(), read.wholeAt(), read.index());
                     yield records.replace(read, read.volume().with(State.LIVE));
                 }

@@ -159,6 +159,14 @@ final class VolumesTest {
     }
 
     @Test
+    void noVolumeIsRestoredAroundAnother() throws IOException {
+        here.remove(NAME);
+        here.create(new VolumeName("uploads/claim"), Map.of());
+        assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");
+        assertThat(volume().state()).isEqualTo(Volume.State.REMOVED);
+    }
+
+    @Test
     void damagedRecordStopsNoOtherVolume() throws IOException {
         cluster.put("volumes/.records/logs.json", false, "{\"state\": ");
         assertThat(here.list()).extracting(Volume::name).containsExactly(NAME);
