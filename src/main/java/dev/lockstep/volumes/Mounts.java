@@ -84,8 +84,7 @@ public final class Mounts {
         });
     }
 
-    /// Adds a use of a volume that this machine has acquired. Never waits for the node: the record gets it by
-    /// [#reconcile].
+    /// Adds the use of a mount that exists already. Never waits for the node: the record gets it by [#reconcile].
     public void hold(VolumeName name, String id, String user) throws IOException {
         var _ = file.add(new Held(name, id, user));
     }

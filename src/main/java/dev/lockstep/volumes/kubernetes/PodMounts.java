@@ -142,7 +142,7 @@ final class PodMounts {
     /// Records a use for each mount that has none, as after the loss of the local list.
     ///
     /// @param pods the kubelet's directory with the targets, which all have the name `mount`
-    void adoptMounted(Path pods) throws IOException, InterruptedException {
+    void adoptMounted(Path pods) throws IOException {
         List<Volume> known = volumes.list();
         for (Bound bound : kernel.all()) {
             for (Volume volume : known) {
@@ -158,14 +158,14 @@ final class PodMounts {
     }
 
     /// If the pod ends meanwhile, [#releaseUnmounted] releases the use.
-    private void adopt(Volume volume, Path target) throws IOException, InterruptedException {
+    private void adopt(Volume volume, Path target) throws IOException {
         String id = target.toString();
         String user = volume.uses().stream()
                 .filter(use -> use.id().equals(id))
                 .map(Volume.Use::user)
                 .findFirst()
                 .orElse(Publication.UNKNOWN_USER);
-        var _ = uses.acquire(volume.name(), id, user, patience, true);
+        uses.hold(volume.name(), id, user);
     }
 
     private boolean isHeld(VolumeName volume, Path target) throws IOException {

@@ -377,4 +377,21 @@ final class KubeletSocketIT {
         startDriver();
         await().atMost(SOON).until(this::users, List.of("pod shop/a")::equals);
     }
+
+    @Test
+    void adoptedMountWhoseFilesAreUnsettledKeepsNoOtherVolumeInUse() throws Exception {
+        assertThat(List.of(
+                        publish("a"),
+                        publish("b", request -> request.setVolumeId(OTHER.text()))
+                                .getCode()))
+                .containsOnly(Code.OK);
+        stopDriver();
+        Files.delete(home.resolve("run/uses/mounts.json"));
+        new BindMounts(home).unbind(target("b"));
+        node.unsettled = List.of("a file that the pod keeps open");
+        startDriver();
+        await().atMost(SOON)
+                .until(() -> volumes.find(OTHER).orElseThrow().uses().isEmpty());
+        assertThat(users()).containsExactly("pod shop/a");
+    }
 }
