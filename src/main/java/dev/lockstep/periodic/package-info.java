@@ -1,4 +1,4 @@
-/// Work that repeats or waits: background loops, polling, retries and futures. In: a round of work or a condition,
+/// Work that repeats or waits: background loops, polling, backoff and futures. In: a round of work or a condition,
 /// and the times. Out: the result, or a [dev.lockstep.periodic.Defect] if a loop's round throws.
 @NullMarked
 package dev.lockstep.periodic;

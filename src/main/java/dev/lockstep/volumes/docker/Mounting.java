@@ -1,5 +1,6 @@
 package dev.lockstep.volumes.docker;
 
+import dev.lockstep.periodic.Backoff;
 import dev.lockstep.volumes.Mounts;
 import dev.lockstep.volumes.Volume;
 import dev.lockstep.volumes.Volume.Use;
@@ -27,7 +28,8 @@ final class Mounting {
 
     private static final String STARTING = "a starting container";
     private static final String FILLING = "a container that starts on the empty volume";
-    private static final Duration ASK_AGAIN = Duration.ofMillis(250);
+    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
     /// A machine may fail during its turn. After a third of its patience a mount no longer waits for one.
     private static final int TURN_DIVISOR = 3;
 
@@ -48,6 +50,7 @@ final class Mounting {
 
     /// Also waits for a node that does not answer, as after a boot. May leave a use behind if it fails.
     Path run() throws IOException, InterruptedException {
+        Backoff backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX);
         while (true) {
             try {
                 awaitTurn();
@@ -58,7 +61,7 @@ final class Mounting {
                 if (elapsed().compareTo(patience) >= 0) {
                     throw silent;
                 }
-                Thread.sleep(ASK_AGAIN);
+                backoff.pause();
             }
         }
     }
@@ -87,8 +90,9 @@ final class Mounting {
     }
 
     private void awaitEndOfFilling(Predicate<Use> by) throws IOException, InterruptedException {
+        Backoff backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX);
         while (isFilled(by) && mayWaitForTurn()) {
-            Thread.sleep(ASK_AGAIN);
+            backoff.pause();
         }
     }
 
