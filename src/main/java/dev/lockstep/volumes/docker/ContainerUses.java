@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +31,9 @@ final class ContainerUses {
     private final Supplier<Optional<Path>> folder;
     /// The ids of mount calls that have no answer yet. Guarded by `this`.
     private final Set<String> unanswered = new HashSet<>();
+
+    /// The uses of containers that have not replaced a provisional one yet. Guarded by `this`.
+    private final Set<Held> unmatched = new HashSet<>();
 
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private volatile long lastMountNanos = System.nanoTime();
@@ -76,24 +80,27 @@ final class ContainerUses {
         return hasChanged.getAndSet(false);
     }
 
-    /// Adds the uses of new containers, and ends those of containers that have ended.
+    /// Anti-entropy: adds a use for each container that has none, and ends those of containers that have ended.
     synchronized void compare() throws IOException {
-        List<VolumeName> used =
-                mounts.held().stream().map(Held::name).distinct().toList();
         Optional<Path> top = folder.get().filter(Files::isDirectory);
-        if (used.isEmpty() || top.isEmpty()) {
+        if (top.isEmpty()) {
             return;
         }
+        Path real = top.get().toRealPath();
+        Set<VolumeName> names = new HashSet<>(new PlacedVolumes(real).list());
+        mounts.held().forEach(use -> names.add(use.name()));
         RunningContainers.MountSurvey survey = containers.survey();
-        for (VolumeName name : used) {
-            compare(name, survey.containersWith(top.get().toRealPath().resolve(name.path())));
+        for (VolumeName name : names) {
+            Map<String, Long> running = survey.containersWith(real.resolve(name.path()));
+            compare(name, running.keySet());
+            replaceProvisional(name, running);
         }
     }
 
     private void compare(VolumeName name, Set<String> running) throws IOException {
         List<String> known = mounts.held().stream()
                 .filter(use -> use.name().equals(name) && use.id().startsWith(CONTAINER))
-                .map(use -> use.id().substring(CONTAINER.length()))
+                .map(ContainerUses::containerOf)
                 .toList();
         for (String container : running) {
             if (!known.contains(container)) {
@@ -107,19 +114,37 @@ final class ContainerUses {
         }
     }
 
-    /// Any provisional use may be the one to end: their number is right, and each ends with its unmount at the latest.
+    private static String containerOf(Held use) {
+        return use.id().substring(CONTAINER.length());
+    }
+
     private void adopt(VolumeName name, String container) throws IOException {
-        mounts.hold(name, CONTAINER + container, "container " + containers.nameOf(container));
+        Held use = new Held(name, CONTAINER + container, "container " + containers.nameOf(container));
+        mounts.hold(name, use.id(), use.user());
+        unmatched.add(use);
         hasChanged.set(true);
-        Optional<Held> oldest =
-                provisional().stream().filter(use -> use.name().equals(name)).findFirst();
-        if (oldest.isPresent()) {
-            release(name, oldest.get().id());
+    }
+
+    /// Nothing says which mount call was for which container. So provisional uses end together, once new
+    /// containers have as many mounts. Otherwise each ends with its unmount.
+    private void replaceProvisional(VolumeName name, Map<String, Long> running) throws IOException {
+        Predicate<Held> isOfVolume = use -> use.name().equals(name);
+        List<Held> waiting = provisional().stream().filter(isOfVolume).toList();
+        long mounted = unmatched.stream()
+                .filter(isOfVolume)
+                .mapToLong(use -> running.getOrDefault(containerOf(use), 0L))
+                .sum();
+        if (mounted >= waiting.size()) {
+            for (Held use : waiting) {
+                release(name, use.id());
+            }
+            unmatched.removeIf(isOfVolume);
         }
     }
 
     private void release(VolumeName name, String id) throws IOException {
         mounts.release(name, id);
+        unmatched.removeIf(use -> use.name().equals(name) && use.id().equals(id));
         hasChanged.set(true);
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -53,10 +54,11 @@ final class RunningContainers {
             this.mounters = mounters;
         }
 
-        /// The ids of the containers that have this directory mounted, or a part of it.
+        /// The containers that have this directory mounted, or a part of it.
         ///
         /// @param directory without symlinks
-        Set<String> containersWith(Path directory) {
+        /// @return by the id of each, the number of these mounts
+        Map<String, Long> containersWith(Path directory) {
             String path = directory.toString();
             TableLine disk = own.stream()
                     .filter(line -> isWithin(path, line.point()))
@@ -64,15 +66,15 @@ final class RunningContainers {
                             later.point().length() >= one.point().length() ? later : one)
                     .orElse(null);
             if (disk == null) {
-                return Set.of();
+                return Map.of();
             }
             String root =
                     Path.of(disk.root(), path.substring(disk.point().length())).toString();
             return mounters.stream()
                     .filter(one -> one.mount().device().equals(disk.device())
                             && isWithin(one.mount().root(), root))
-                    .map(Mounter::container)
-                    .collect(Collectors.toSet());
+                    .distinct()
+                    .collect(Collectors.groupingBy(Mounter::container, Collectors.counting()));
         }
     }
 

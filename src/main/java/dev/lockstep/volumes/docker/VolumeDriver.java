@@ -6,7 +6,6 @@ import dev.lockstep.volumes.VolumeName;
 import dev.lockstep.volumes.VolumeRefused;
 import dev.lockstep.volumes.Volumes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The calls of Docker's volume plug-in protocol. Each ends before the engine gives up on it: after two minutes for a
 /// creation or mount, after one for the others. Thread-safe.
@@ -32,8 +30,6 @@ final class VolumeDriver {
     private static final Duration SHORT_CALL_MAX = Duration.ofSeconds(50);
     /// The engine also asks for the names of other drivers' volumes, so a stalled node must not delay it for long.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
-
-    private static final String RECORD_ENDING = ".json";
 
     private final Volumes volumes;
     private final Mounts mounts;
@@ -131,7 +127,7 @@ final class VolumeDriver {
             throw unknown;
         } catch (IOException silent) {
             Path top = folder.get().orElseThrow(() -> silent);
-            if (!isOnDisk(top, name)) {
+            if (!new PlacedVolumes(top).has(name)) {
                 throw VolumeRefused.unknown(name);
             }
             return top.resolve(name.path());
@@ -145,38 +141,13 @@ final class VolumeDriver {
                     .map(Volume::name)
                     .toList();
         } catch (IOException silent) {
-            return listOnDisk(folder.get().orElseThrow(() -> silent));
+            return new PlacedVolumes(folder.get().orElseThrow(() -> silent)).list();
         }
     }
 
     /// An interrupted removal leaves a volume listed, so that it can be repeated. Names with a slash are claims.
     private static boolean isListed(Volume volume) {
         return volume.state() != Volume.State.REMOVED && !volume.name().text().contains("/");
-    }
-
-    private static boolean isOnDisk(Path top, VolumeName name) {
-        return Files.isDirectory(top.resolve(name.path()))
-                && Files.exists(records(top).resolve(name.text() + RECORD_ENDING));
-    }
-
-    private static List<VolumeName> listOnDisk(Path top) throws IOException {
-        if (!Files.isDirectory(records(top))) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(records(top))) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(file -> file.endsWith(RECORD_ENDING))
-                    .map(file -> file.substring(0, file.length() - RECORD_ENDING.length()))
-                    .filter(VolumeName::isValid)
-                    .map(VolumeName::new)
-                    .filter(name -> isOnDisk(top, name))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    private static Path records(Path top) {
-        return top.resolve("volumes/.records");
     }
 
     /// Work that takes longer continues in the background, until its own requests time out.

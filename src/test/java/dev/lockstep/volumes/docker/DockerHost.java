@@ -99,17 +99,19 @@ final class DockerHost implements AutoCloseable {
         hasMajority = false;
     }
 
-    /// @param root the directory that it has mounted, as its device and its path there
-    void runContainer(int pid, @Nullable String container, String root) throws IOException {
+    /// @param roots the directories that it has mounted, each as its device and its path there
+    void runContainer(int pid, @Nullable String container, String... roots) throws IOException {
         String id = "%012x".formatted(pid) + "f".repeat(52);
         if (container != null) {
             write("docker/containers/" + id + "/config.v2.json", "{\"Name\": \"/" + container + "\"}");
         }
         Files.createSymbolicLink(
                 Files.createDirectories(home.resolve("proc/" + pid + "/ns")).resolve("mnt"), Path.of("mnt:" + pid));
-        write(
-                "proc/" + pid + "/mountinfo",
-                "30 29 0:40 / / rw - overlay overlay rw\n31 30 " + root + " /data rw - ext4 none rw\n");
+        StringBuilder table = new StringBuilder("30 29 0:40 / / rw - overlay overlay rw\n");
+        for (int i = 0; i < roots.length; i++) {
+            table.append("%d 30 %s /data%d rw - ext4 none rw\n".formatted(31 + i, roots[i], i));
+        }
+        write("proc/" + pid + "/mountinfo", table.toString());
         write("proc/" + pid + "/cgroup", "0::/system.slice/docker-" + id + ".scope\n");
     }
 

@@ -175,6 +175,40 @@ final class DockerPluginIT {
     }
 
     @Test
+    void briefContainerLeavesTheUseOfOneThatIsStillStarting() throws IOException {
+        createWithFile("queue");
+        web2.call("Mount", "queue", "slow");
+        web2.call("Mount", "queue", "brief");
+        web2.runContainer(100, "job", ON_DISK + "queue");
+        await().until(() -> uses("queue").contains("container job on web2"));
+        web2.endContainer(100);
+        web2.call("Unmount", "queue", "brief");
+        await().until(() -> !uses("queue").contains("container job on web2"));
+        assertThat(web1.refusal("Remove", "queue")).contains("a starting container on web2");
+
+        web2.runContainer(101, "app", ON_DISK + "queue");
+        awaitUses("queue", "container app on web2");
+    }
+
+    @Test
+    void containerWithTwoMountsOfAVolumeIsOneUse() throws IOException {
+        createWithFile("twice");
+        web2.call("Mount", "twice", "a");
+        web2.call("Mount", "twice", "b");
+        web2.runContainer(100, "app", ON_DISK + "twice/logs", ON_DISK + "twice/uploads");
+        awaitUses("twice", "container app on web2");
+    }
+
+    @Test
+    void containerWhoseUseIsLostCountsAgain() throws IOException {
+        createWithFile("found");
+        web2.runContainer(100, "app", ON_DISK + "found");
+        web2.start(VolumeDriver.MOUNT_PATIENCE);
+        web2.send("/Plugin.Activate", "");
+        awaitUses("found", "container app on web2");
+    }
+
+    @Test
     void usesOutlastThePluginAndEndWithoutAnUnmount() throws IOException {
         createWithFile("state");
         web2.call("Mount", "state", "a");
