@@ -131,23 +131,27 @@ public final class KubernetesApi implements AutoCloseable {
 
     /// @return false if an object of that name exists
     boolean create(String collection, Object object) throws IOException, InterruptedException {
-        return isDone(send("POST", collection, object));
+        return write("POST", collection, object);
     }
 
     /// Compare-and-swap by the object's `resourceVersion`.
     ///
     /// @return false if the object has changed since it was read
     boolean replace(String path, JsonNode object) throws IOException, InterruptedException {
-        return isDone(send("PUT", path, object));
+        return write("PUT", path, object);
     }
 
     /// Does nothing if the object is gone, or another one has its name.
     void delete(String path, String uid) throws IOException, InterruptedException {
         Reply reply = send("DELETE", path, Map.of("preconditions", Map.of("uid", uid)));
-        boolean _ = reply.isMissing(path) || isDone(reply);
+        if (!reply.isMissing(path) && !reply.isConflict()) {
+            var _ = reply.accepted();
+        }
     }
 
-    private static boolean isDone(Reply reply) throws IOException {
+    /// @return false after a conflict
+    private boolean write(String method, String path, Object object) throws IOException, InterruptedException {
+        Reply reply = send(method, path, object);
         if (reply.isConflict()) {
             return false;
         }
