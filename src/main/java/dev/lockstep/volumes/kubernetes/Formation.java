@@ -1,13 +1,10 @@
 package dev.lockstep.volumes.kubernetes;
 
+import dev.lockstep.model.Bytes;
+import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +30,7 @@ final class Formation {
     private final PodNode node;
     private final String name;
     private final Path handed;
+    private final DurableFiles files = new DurableFiles();
 
     /// @param name   of this machine in Kubernetes
     /// @param handed directory for the files, on the disk of the node's state
@@ -126,20 +124,6 @@ final class Formation {
         }
         Files.createDirectories(
                 handed, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path staged = handed.resolve("staged");
-        try (FileChannel out = FileChannel.open(
-                staged,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(staged, handed.resolve(file), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(handed)) {
-            directory.force(true);
-        }
+        files.write(handed.resolve(file), Bytes.utf8(text));
     }
 }

@@ -4,7 +4,7 @@
 ///
 /// [dev.lockstep.volumes.kubernetes.KubernetesDriver] wires the parts.
 ///
-/// May use `linux`, `volumes` and `wire`.
+/// May use `linux`, `state`, `volumes` and `wire`.
 @NullMarked
 package dev.lockstep.volumes.kubernetes;
 
