@@ -35,6 +35,7 @@ tell() { echo "              $output"; }
 
 finish() {
   [[ $? -ne 0 && -e $machines/control/srv/kubeconfig ]] || return 0
+  grep --before-context 3 ' has ended with status ' "$machines"/*/*.log | tail -n 20 || true
   kubectl get nodes,pods,persistentvolumeclaims --all-namespaces --output wide || true
   kubectl events --all-namespaces --types Warning | tail -n 20 || true
   kubectl logs --namespace lockstep --selector app.kubernetes.io/name=lockstep --all-containers --prefix --tail 20

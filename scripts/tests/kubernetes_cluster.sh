@@ -16,8 +16,12 @@ kubectl() { on control kubectl --kubeconfig kubeconfig "$@"; }
 
 helm() { on control helm --kubeconfig kubeconfig "$@"; }
 
-# daemon MACHINE PROGRAM ARGUMENT...
-daemon() { on "$@" </dev/null >>"$machines/$1/$2.log" 2>&1 & }
+# daemon MACHINE PROGRAM ARGUMENT...: starts it again when it ends. A kubelet relies on that, as its unit has Restart=always.
+daemon() {
+  # shellcheck disable=SC2016 # expanded on the machine
+  on "$1" sh -c 'while :; do "$@"; echo "$1 has ended with status $?"; sleep 1; done' sh "${@:2}" \
+    </dev/null >>"$machines/$1/$2.log" 2>&1 &
+}
 
 start_control() {
   local token
