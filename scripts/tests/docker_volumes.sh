@@ -191,7 +191,7 @@ write_compose_file() {
 }
 
 composing() {
-  compose() { docker "$1" compose --project-name shop --progress quiet "${@:2}"; }
+  compose() { docker "$1" compose --file compose.yaml --project-name "${project:-shop}" --progress quiet "${@:2}"; }
   on_all write_compose_file 'network_mode: none'
   check "compose starts on all machines at once" '.*' on_all compose up --detach
   compose web1 exec web sh -c 'echo one >/var/www/uploads/a.jpg'
@@ -205,6 +205,17 @@ composing() {
   check "compose up makes a new one" '.*' compose web1 up --detach
   check "which is empty" '' compose web1 exec web ls /var/www/uploads
   check "and is removed again" '' compose web1 down --volumes
+
+  local project=blog
+  compose web1 up --detach
+  compose web1 down
+  on web2 lockstep sync --all >/dev/null
+  check "a project starts on a volume that another engine has created" '.*' compose web2 up --detach
+  check "it is taken down by its name alone" '.*' docker web2 compose --project-name blog down --volumes
+  check "which leaves that volume" blog_uploads docker web2 volume ls --quiet --filter name=blog
+  soon "nothing uses it" '' uses web2 blog_uploads
+  check "it is taken down with its file" '' compose web2 down --volumes
+  check "which removes the volume" '' docker web2 volume ls --quiet --filter name=blog
 }
 
 # Docker copies the image's directory into an empty volume. This one has about 1,500 files, and links.
