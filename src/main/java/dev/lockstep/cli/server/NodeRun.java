@@ -10,6 +10,7 @@ import dev.lockstep.cli.config.LastWords;
 import dev.lockstep.cli.config.NodeOptions;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.cli.text.LogFormat;
+import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.KeyRenewal;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
@@ -44,8 +45,8 @@ public final class NodeRun {
         wanted.release();
         if (InstalledService.runs(options.file())) {
             InstalledService.start(config, () -> ApiClient.at(config.http()).answers());
-            LogFormat.tell(
-                    config.node() + " runs as a service: folder " + config.folder() + ", peers on " + config.address());
+            String role = JoinTerms.read(config.state()).isWitness() ? "a witness" : "folder " + config.folder();
+            LogFormat.tell(config.node() + " runs as a service: " + role + ", peers on " + config.address());
             companion.accompany(ApiClient.at(config.http()));
         } else {
             try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
