@@ -14,8 +14,8 @@ root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 # shellcheck source=scripts/tests/kubernetes_cluster.sh
 . "$root/scripts/tests/kubernetes_cluster.sh"
 
-steps=(sharing refusal moving reading deleted_pod killed_node empty_disk cut_off no_majority deleted_claim full_disk
-  other_nodes application uninstall manifest)
+steps=(sharing refusal moving reading deleted_pod halted_deletions killed_node empty_disk cut_off no_majority deleted_claim
+  full_disk other_nodes application uninstall manifest recovery)
 nodes=(node1 node2 node3)
 
 # --- judging ---
@@ -261,6 +261,22 @@ deleted_pod() {
   check "no application was restarted" '0 0 0' kubectl get pods --output 'jsonpath={.items[*].status.containerStatuses[*].restartCount}'
 }
 
+halted_deletions() {
+  claim app
+  pod cleaner node2 app 'for n in {1..500}; do echo $n >$n; done; echo written'
+  soon "a pod writes 500 files" written kubectl logs cleaner
+  check "all nodes have them" '.*' lockstep node2 sync --all --timeout 5m
+  kubectl taint node node2 test=away:NoSchedule >/dev/null
+  check "Lockstep's pod on node2 is deleted" '.*' kubectl delete --namespace lockstep "$(pod_on node2)"
+  check "the pod deletes its files meanwhile" '' inside cleaner 'rm ./*'
+  kubectl taint node node2 test- >/dev/null
+  soon "the node is back, and halts the deletions" '.*entries are missing.*' ask node2 /v1/status
+  pod new node1 app 'ls | wc -l'
+  soon "a new pod on another node waits, and says why" '.*node2.*deletions are halted.*' events new FailedMount
+  check "the deletions are confirmed" '.*' lockstep node2 resume --deletions
+  soon "it starts, without the files" 0 kubectl logs new
+}
+
 killed_node() {
   trio app
   routes add node3
@@ -495,6 +511,27 @@ manifest() {
   tidy
   erase
   check "the chart is installed again" '.*' install_chart
+}
+
+recovery() {
+  local node
+  claim app
+  pod old node1 app 'echo old >old; echo written'
+  soon "a pod writes" written kubectl logs old
+  for node in node2 node3; do
+    kill_machine "$node"
+    wipe "$node"
+  done
+  start_node node2
+  start_node node3
+  check "two disks are lost, and the third node is stopped" '' kubectl exec --namespace lockstep "$(pod_on node1)" -- \
+    sh -c 'touch /srv/.lockstep/kubernetes/hold; kill 1'
+  soon "its container has restarted, and waits" '.*does not start until.*' log_on node1
+  check "it recovers" '.*' kubectl exec --namespace lockstep "$(pod_on node1)" -- \
+    sh -c 'lockstep recover --yes && rm /srv/.lockstep/kubernetes/hold'
+  pod new node3 app 'cat old; echo new >new'
+  soon "a pod on a blank machine has the file" old kubectl logs new
+  soon "and writes to the pod that ran on" new inside old 'cat new'
 }
 
 # --- the cluster ---
