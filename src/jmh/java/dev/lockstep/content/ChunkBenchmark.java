@@ -23,18 +23,18 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 @Warmup(iterations = 2, time = 2)
 @Measurement(iterations = 5, time = 2)
-public class PartBenchmark {
+public class ChunkBenchmark {
     private final Bytes content;
 
-    public PartBenchmark() {
+    public ChunkBenchmark() {
         byte[] bytes = new byte[64 << 20];
         new Random(1).nextBytes(bytes);
         content = Bytes.wrap(bytes);
     }
 
     @Benchmark
-    public List<Part> cutIntoParts() throws IOException {
-        return Part.cut(new OpenBytes(Digest.of(Bytes.EMPTY), content), 0, content.size());
+    public List<Chunk> cutIntoChunks() throws IOException {
+        return Chunk.cut(new OpenBytes(Digest.of(Bytes.EMPTY), content), 0, content.size());
     }
 
     @Benchmark
