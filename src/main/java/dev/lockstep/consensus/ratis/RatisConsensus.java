@@ -480,11 +480,6 @@ public final class RatisConsensus implements Consensus {
         return isOlder;
     }
 
-    /// The configuration with which this node was started.
-    public RatisConfig config() {
-        return config;
-    }
-
     static <T> CompletableFuture<T> failed(String reason) {
         return CompletableFuture.failedFuture(new IOException(reason));
     }
