@@ -152,6 +152,11 @@ public abstract class ConsensusContractTest {
             proposals.add(cluster.log(member).propose(Bytes.utf8("command " + i)));
         }
         cluster.awaitEnded("the proposals", proposals);
+        for (int i = 0; i < proposals.size(); i++) {
+            if (proposals.get(i).isCompletedExceptionally()) {
+                proposeUntilCommitted(cluster.founders().get(i % 3), "command " + i);
+            }
+        }
         awaitSame(one, two, three);
         assertThat(cluster.state(one).tape())
                 .extracting(Commit::logIndex)

@@ -45,17 +45,20 @@ final class StoppingIT {
         LocalCluster cluster = SHARED.cluster();
         AtomicBoolean isDone = new AtomicBoolean();
         Thread writer = Thread.ofPlatform().start(() -> write(cluster.node(1).folder(), isDone));
-        Await.until(
-                "the work has reached node3",
-                SOON,
-                () -> Files.exists(cluster.node(3).folder().resolve("f30")));
-        for (Node node : List.of(cluster.node(3), cluster.leader())) {
-            if (node.isAlive()) {
-                assertThat(node.term().took()).as(node.id()).isLessThan(STOP_MAX);
+        try {
+            Await.until(
+                    "the work has reached node3",
+                    SOON,
+                    () -> Files.exists(cluster.node(3).folder().resolve("f30")));
+            for (Node node : List.of(cluster.node(3), cluster.leader())) {
+                if (node.isAlive()) {
+                    assertThat(node.term().took()).as(node.id()).isLessThan(STOP_MAX);
+                }
             }
+        } finally {
+            isDone.set(true);
+            writer.join();
         }
-        isDone.set(true);
-        writer.join();
         cluster.startAll();
         cluster.awaitSame(SOON);
     }
