@@ -10,17 +10,19 @@ import dev.lockstep.periodic.Polling;
 import dev.lockstep.verify.PlacedResult;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Answers 204 once this node's folder has all commits up to a log index, or those of some paths.
 final class PlacedResource {
     private static final String UNPLACED = "Lockstep-Unplaced";
     private static final int PATHS_MAX = 100;
-    private static final long ASK_AGAIN_MILLIS = 50;
+    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
     private final Node node;
 
@@ -61,20 +63,19 @@ final class PlacedResource {
             throws InterruptedException {
         Set<EntryId> files = node.read(view -> filesAt(view, paths));
         boolean isStrict = call.isSet("strict");
-        while (true) {
-            PlacedResult placement = node.verification().barrier().awaitPlaceable(index, files, Polling.left(deadline));
-            Optional<String> refusal = placement.unplaced().stream()
-                    .filter(one -> !files.isEmpty() || (isStrict && (placement.isCut() || concerns(one, paths))))
-                    .findFirst()
-                    .map(one -> one.path() + ": " + one.reason());
-            if (refusal.isEmpty() || !isStrict || Polling.left(deadline).toMillis() < ASK_AGAIN_MILLIS) {
-                if (!placement.unplaced().isEmpty()) {
-                    call.response().setIntHeader(UNPLACED, placement.unplaced().size());
-                }
-                return refusal.or(placement::late);
-            }
-            Thread.sleep(ASK_AGAIN_MILLIS);
+        Function<PlacedResult, Optional<String>> refusal = result -> result.unplaced().stream()
+                .filter(one -> !files.isEmpty() || (isStrict && (result.isCut() || concerns(one, paths))))
+                .findFirst()
+                .map(one -> one.path() + ": " + one.reason());
+        PlacedResult placement = Polling.every(ASK_AGAIN)
+                .atMost(isStrict ? Polling.left(deadline).minus(ASK_AGAIN) : Duration.ZERO)
+                .poll(
+                        () -> node.verification().barrier().awaitPlaceable(index, files, Polling.left(deadline)),
+                        result -> refusal.apply(result).isEmpty());
+        if (!placement.unplaced().isEmpty()) {
+            call.response().setIntHeader(UNPLACED, placement.unplaced().size());
         }
+        return refusal.apply(placement).or(placement::late);
     }
 
     private static boolean concerns(Problem problem, List<RelativePath> paths) {

@@ -5,11 +5,9 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Polls or retries on the caller's thread, at a fixed interval. The first attempt is made at once. No attempt is cut
-/// short: the last one is the first that ends after the timeout.
-///
-/// @param interval the pause between two attempts
-public record Polling(Duration interval, Duration timeout) {
+/// Polls or retries on the caller's thread, at a fixed interval or with backoff. The first attempt is made at once. No
+/// attempt is cut short: the last one is the first that ends after the timeout.
+public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
     /// @param <E> the checked exception that it may throw
     @FunctionalInterface
     public interface Attempt<T extends @Nullable Object, E extends Exception> {
@@ -18,11 +16,17 @@ public record Polling(Duration interval, Duration timeout) {
 
     /// Without a timeout.
     public static Polling every(Duration interval) {
-        return new Polling(interval, Duration.ofNanos(Long.MAX_VALUE));
+        return backingOff(interval, interval);
+    }
+
+    /// Exponential backoff, without a timeout. Within the bounds each pause is an eighth of the time waited so far,
+    /// so polling prolongs a wait by an eighth at most.
+    public static Polling backingOff(Duration pauseMin, Duration pauseMax) {
+        return new Polling(pauseMin, pauseMax, Duration.ofNanos(Long.MAX_VALUE));
     }
 
     public Polling atMost(Duration time) {
-        return new Polling(interval, time);
+        return new Polling(pauseMin, pauseMax, time);
     }
 
     /// @return whether the condition came true in time
@@ -35,10 +39,9 @@ public record Polling(Duration interval, Duration timeout) {
         long begunNanos = System.nanoTime();
         while (true) {
             T result = attempt.run();
-            if (isFinal.test(result) || isOver(begunNanos)) {
+            if (isFinal.test(result) || !tryPause(begunNanos)) {
                 return result;
             }
-            Thread.sleep(interval);
         }
     }
 
@@ -47,16 +50,21 @@ public record Polling(Duration interval, Duration timeout) {
     /// @throws IOException the failure of the last attempt
     public <T extends @Nullable Object> T retry(Attempt<T, IOException> attempt)
             throws IOException, InterruptedException {
+        return retry(attempt, _ -> true);
+    }
+
+    /// Like [#retry(Attempt)], but a failure that is not transient is thrown at once.
+    public <T extends @Nullable Object> T retry(Attempt<T, IOException> attempt, Predicate<IOException> isTransient)
+            throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
         while (true) {
             try {
                 return attempt.run();
             } catch (IOException failed) {
-                if (isOver(begunNanos)) {
+                if (!isTransient.test(failed) || !tryPause(begunNanos)) {
                     throw failed;
                 }
             }
-            Thread.sleep(interval);
         }
     }
 
@@ -65,7 +73,17 @@ public record Polling(Duration interval, Duration timeout) {
         return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
-    private boolean isOver(long begunNanos) {
-        return Duration.ofNanos(System.nanoTime() - begunNanos).compareTo(timeout) >= 0;
+    /// @return false, at once, if the time is over
+    private boolean tryPause(long begunNanos) throws InterruptedException {
+        Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
+        if (waited.compareTo(timeout) >= 0) {
+            return false;
+        }
+        Thread.sleep(pauseAfter(waited));
+        return true;
+    }
+
+    Duration pauseAfter(Duration waited) {
+        return Duration.ofNanos(Math.clamp(waited.toNanos() / 8, pauseMin.toNanos(), pauseMax.toNanos()));
     }
 }

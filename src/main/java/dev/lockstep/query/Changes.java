@@ -29,7 +29,7 @@ public final class Changes {
     static final long DELETION_PAUSE_MILLIS = 60_000;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
-    private static final long REST_MILLIS_MAX = 100;
+    private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(1), Duration.ofMillis(100));
     /// Log indexes that a search for the newest changes reads first.
     private static final long SEARCHED_MIN = 64;
     /// The shortest time between two wake-ups of waiting clients while the log is busy.
@@ -237,17 +237,12 @@ public final class Changes {
 
     /// Waits until the first changes are in the folder.
     private Answer placed(Page page, long deadline) throws InterruptedException {
-        long begunNanos = System.nanoTime();
         Set<EntryId> entries =
                 page.lines().stream().map(line -> line.entry().id()).collect(Collectors.toSet());
-        while (true) {
-            Answer.Told told = told(page, lacking(entries, page.last()), true);
-            if (!told.changes().isEmpty() || System.nanoTime() - deadline > 0) {
-                return told;
-            }
-            long waitedMillis = (System.nanoTime() - begunNanos) / 1_000_000;
-            Thread.sleep(Math.clamp(waitedMillis / 8, 1, REST_MILLIS_MAX));
-        }
+        return BACKOFF.atMost(Polling.left(deadline))
+                .poll(
+                        () -> told(page, lacking(entries, page.last()), true),
+                        told -> !told.changes().isEmpty());
     }
 
     /// @return the changes before the first commit that the folder lacks, unless that commit is older than

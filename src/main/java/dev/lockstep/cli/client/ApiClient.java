@@ -74,14 +74,19 @@ public final class ApiClient {
             return RecordJson.read(parse(this), type);
         }
 
-        /// The body as the node has sent it. The report of a barrier that has timed out is no error.
+        /// The body of a successful answer, as the node has sent it.
         public String text() throws Refused {
+            requireSuccess();
+            return body;
+        }
+
+        /// The report of a barrier that has timed out counts as a success.
+        public void requireSuccess() throws Refused {
             boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
                     && tree(body).has("done");
             if (statusCode >= HttpURLConnection.HTTP_MULT_CHOICE && !isReport) {
                 throw refusal();
             }
-            return body;
         }
 
         /// For an answer whose status the command cannot go on with.

@@ -8,6 +8,7 @@ import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
 
 import dev.lockstep.api.RequestBodies;
 import dev.lockstep.api.Responses;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.query.Listing;
 import dev.lockstep.verify.GatherReport;
 import dev.lockstep.volumes.NodeApi;
@@ -67,24 +68,13 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public boolean awaitMajority(Duration patience) throws IOException {
-        for (long begunNanos = System.nanoTime(); ; pause()) {
-            boolean isLast = System.nanoTime() - begunNanos >= patience.toNanos();
-            try {
-                boolean hasQuorum = client().status().hasQuorum();
-                if (hasQuorum || isLast) {
-                    return hasQuorum;
-                }
-            } catch (IOException silent) {
-                if (isLast) {
-                    throw silent;
-                }
-            }
-        }
-    }
-
-    private static void pause() throws InterruptedIOException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        Polling polling = Polling.every(ASK_AGAIN);
         try {
-            Thread.sleep(ASK_AGAIN);
+            return polling.atMost(patience)
+                    .until(() -> polling.atMost(Polling.left(deadline))
+                            .retry(() -> client().status())
+                            .hasQuorum());
         } catch (InterruptedException stopped) {
             throw interrupted();
         }
@@ -126,14 +116,18 @@ public final class VolumeNode implements NodeApi {
     public boolean replace(String path, Optional<String> revision, String text) throws IOException {
         String condition = revision.map(VolumeNode::ifMatch).orElse("If-None-Match: *\r\n");
         ApiClient.Answer answer = client().put(uri("files", path), condition, text.getBytes(StandardCharsets.UTF_8));
-        return answer.statusCode() != HTTP_PRECON_FAILED && isDone(answer);
+        if (answer.statusCode() == HTTP_PRECON_FAILED) {
+            return false;
+        }
+        answer.requireSuccess();
+        return true;
     }
 
     @Override
     public void makeDirectory(String path) throws IOException {
         ApiClient.Answer answer = client().put(uri("directories", path), "", new byte[0]);
         if (answer.statusCode() != HTTP_CONFLICT || !isDirectory(path)) {
-            var _ = isDone(answer);
+            answer.requireSuccess();
         }
     }
 
@@ -146,9 +140,12 @@ public final class VolumeNode implements NodeApi {
         while (true) {
             ApiClient.Answer answer = client().delete(uri("directories", path) + "?until=" + until, ifMatch(revision));
             int status = answer.statusCode();
+            if (status == HTTP_NOT_FOUND || status == HTTP_PRECON_FAILED || status == HTTP_CONFLICT) {
+                return status == HTTP_NOT_FOUND;
+            }
             if (status != HTTP_ACCEPTED) {
-                return status == HTTP_NOT_FOUND
-                        || (status != HTTP_PRECON_FAILED && status != HTTP_CONFLICT && isDone(answer));
+                answer.requireSuccess();
+                return true;
             }
         }
     }
@@ -183,12 +180,6 @@ public final class VolumeNode implements NodeApi {
                 throw refused;
             }
         }
-    }
-
-    /// @throws ApiClient.Refused instead of returning false
-    private static boolean isDone(ApiClient.Answer answer) throws ApiClient.Refused {
-        var _ = answer.text();
-        return true;
     }
 
     private static String uri(String route, String path) {

@@ -1,6 +1,6 @@
 package dev.lockstep.volumes.docker;
 
-import dev.lockstep.periodic.Backoff;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.volumes.Mounts;
 import dev.lockstep.volumes.Volume;
 import dev.lockstep.volumes.Volume.Use;
@@ -28,8 +28,7 @@ final class Mounting {
 
     private static final String STARTING = "a starting container";
     private static final String FILLING = "a container that starts on the empty volume";
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+    private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
     /// A machine may fail during its turn. After a third of its patience a mount no longer waits for one.
     private static final int TURN_DIVISOR = 3;
 
@@ -50,20 +49,11 @@ final class Mounting {
 
     /// Also waits for a node that does not answer, as after a boot. May leave a use behind if it fails.
     Path run() throws IOException, InterruptedException {
-        Backoff backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX);
-        while (true) {
-            try {
-                awaitTurn();
-                return acquire(STARTING);
-            } catch (VolumeRefused refused) {
-                throw refused;
-            } catch (IOException silent) {
-                if (elapsed().compareTo(patience) >= 0) {
-                    throw silent;
-                }
-                backoff.pause();
-            }
-        }
+        Polling.Attempt<Path, IOException> attempt = () -> {
+            awaitTurn();
+            return acquire(STARTING);
+        };
+        return BACKOFF.atMost(patience).retry(attempt, failure -> !(failure instanceof VolumeRefused));
     }
 
     private void awaitTurn() throws IOException, InterruptedException {
@@ -90,10 +80,7 @@ final class Mounting {
     }
 
     private void awaitEndOfFilling(Predicate<Use> by) throws IOException, InterruptedException {
-        Backoff backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX);
-        while (isFilled(by) && mayWaitForTurn()) {
-            backoff.pause();
-        }
+        BACKOFF.until(() -> !isFilled(by) || !mayWaitForTurn());
     }
 
     private boolean isFilled(Predicate<Use> by) throws IOException {
