@@ -10,6 +10,7 @@ import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /// Java caches that answer for all lookups of the machine's name, also for the address of the node. So it is the true
 /// one if that comes in time, and else the machine's address in the network.
 public final class OwnNameResolver extends InetAddressResolverProvider {
-    private static final long LOOKUP_MILLIS_MAX = 100;
+    private static final Duration LOOKUP_MAX = Duration.ofMillis(100);
 
     @Override
     public InetAddressResolver get(Configuration configuration) {
@@ -30,7 +31,7 @@ public final class OwnNameResolver extends InetAddressResolverProvider {
             @Override
             public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
                 return host.equals(own) && isAskedForLocalHost()
-                        ? promptly(() -> usual.lookupByName(host, policy).toList()).stream()
+                        ? promptly(own, () -> usual.lookupByName(host, policy).toList()).stream()
                         : usual.lookupByName(host, policy);
             }
 
@@ -41,15 +42,19 @@ public final class OwnNameResolver extends InetAddressResolverProvider {
         };
     }
 
-    private static List<InetAddress> promptly(Callable<List<InetAddress>> lookup) {
+    static List<InetAddress> promptly(String own, Callable<List<InetAddress>> lookup) throws UnknownHostException {
         FutureTask<List<InetAddress>> found = new FutureTask<>(lookup);
         Thread.ofPlatform().daemon().name("own-name").start(found);
         try {
-            return Futures.tryAwait(found, Duration.ofMillis(LOOKUP_MILLIS_MAX)).orElseGet(() -> List.of(inNetwork()));
+            Optional<List<InetAddress>> answer = Futures.tryAwait(found, LOOKUP_MAX);
+            if (answer.isPresent()) {
+                return answer.get();
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return List.of(inNetwork());
         }
+        // Without the name, Java would ask DNS for it by a reverse lookup.
+        return List.of(InetAddress.getByAddress(own, inNetwork().getAddress()));
     }
 
     private static InetAddress inNetwork() {
