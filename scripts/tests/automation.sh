@@ -106,7 +106,7 @@ wait_for "the web server" inside 1 curl --silent --fail --head --output /dev/nul
 next=(-e "lockstep_package=$url" -e "lockstep_checksum=sha256:$checksum")
 inside 3 systemctl stop lockstep
 play "${next[@]}" -e lockstep_timeout=3 --limit server1,server2 && check "this fails" false
-check "it names that server" grep -q 'fatal: .server1.*server3' "$work/answer"
+check "it names that server" grep -q 'fatal: .server[12].*server3 cannot be reached' "$work/answer"
 for i in 1 2; do
   is_upgraded "$i" && check "server$i keeps its version" false
 done
