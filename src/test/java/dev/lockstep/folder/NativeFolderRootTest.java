@@ -168,6 +168,16 @@ final class NativeFolderRootTest {
         assertRefused(Errno.NOT_DIRECTORY, () -> root.list(created("plain")));
     }
 
+    /// Room is checked before a content is received, so tests of a full disk rarely get as far as a refused write.
+    /// This one ends beyond the largest offset, which the kernel refuses on every file system.
+    @Test
+    void writeThatTheKernelRefusesFails() throws IOException {
+        try (FileHandle file = root.createExclusive(path("f"), 0644)) {
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(2), Long.MAX_VALUE - 1))
+                    .isInstanceOf(FolderException.class);
+        }
+    }
+
     @Test
     void contentGoesInAndOut() throws IOException {
         byte[] content = new byte[300_000];
