@@ -397,6 +397,12 @@ retire() {
   kubectl delete node "$1" >/dev/null
 }
 
+# The next machine of this name is a new one, also for its kubelet.
+discard() {
+  retire "$1"
+  rm -rf -- "${machines:?}/${1:?}"
+}
+
 other_nodes() {
   claim app
   pod old node1 app 'echo old >old'
@@ -415,8 +421,7 @@ other_nodes() {
   kubectl delete --namespace lockstep "$(pod_on node2)" >/dev/null
   soon "with an empty directory it joins" 'node1 \(node2\) node3 node4' members node1
   soon "its pod is ready" 'true true' readiness node2
-  retire node4
-  wipe node4
+  discard node4
 }
 
 # --- steps: an application ---
@@ -467,8 +472,7 @@ application() {
   exec {orders}>&- {answers}<&-
   kubectl delete deployment web --cascade=foreground >/dev/null
   kubectl uncordon node1 >/dev/null
-  retire node4
-  wipe node4
+  discard node4
 }
 
 # --- steps: installations ---
