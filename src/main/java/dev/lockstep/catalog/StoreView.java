@@ -80,6 +80,16 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
+    public List<Entry> entriesAfter(EntryId after, int limit) {
+        List<Entry> entries = new ArrayList<>();
+        records.scan(Keys.entry(new EntryId(after.value() + 1)), Keys.after(Keys.ENTRY), (_, stored) -> {
+            entries.add(RecordCodec.entry(stored));
+            return entries.size() < limit;
+        });
+        return entries;
+    }
+
+    @Override
     public @Nullable RelativePath path(EntryId id) {
         Deque<Name> names = new ArrayDeque<>();
         EntryId at = id;

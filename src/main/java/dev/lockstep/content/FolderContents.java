@@ -11,9 +11,11 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,6 +133,29 @@ public final class FolderContents {
     public boolean isRecorded(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return record != null && record.content().equals(content);
+    }
+
+    /// Those of the entries that are files whose content the folder index does not have for them.
+    public List<Entry> unrecorded(List<Entry> entries) {
+        Map<EntryId, IndexRecord> records =
+                index.mains(entries.stream().map(Entry::id).toList());
+        return entries.stream()
+                .filter(entry -> {
+                    IndexRecord record = records.get(entry.id());
+                    return entry.content() instanceof Content.File
+                            && (record == null || !record.content().equals(entry.content()));
+                })
+                .toList();
+    }
+
+    /// Whether the entry's own file has its content, and is unchanged on disk.
+    public boolean holds(Entry entry) {
+        IndexRecord record = index.main(entry.id());
+        try {
+            return record != null && record.content().equals(entry.content()) && isUnchanged(record);
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /// Opens the file at a path of the folder.

@@ -1,22 +1,24 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.FirstInOrder;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The contents in this node's history. Thread-safe.
@@ -42,19 +44,38 @@ public final class OldContents {
         unplaced.put(digest, System.nanoTime());
     }
 
-    /// @return in no order
-    public List<OldContent> list() throws IOException {
+    /// Passes each old content once, in no order. One that is added or removed meanwhile may be left out.
+    public void forEach(Consumer<OldContent> action) throws IOException {
         unplaced.values().removeIf(atNanos -> System.nanoTime() - atNanos > REMEMBERED_NANOS);
-        List<OldContent> old = prefixes.list();
-        for (DirectoryItem item : state.list(history)) {
-            Stamp stamp = state.stat(history.child(item.name()));
-            if (stamp != null && KeptFiles.isContentName(item.name().toString())) {
-                Digest digest = Digest.parse(item.name().toString());
-                boolean wasPlaced = stamp.ctimeNanos() >= openedNanos && !unplaced.containsKey(digest);
-                old.add(new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced));
-            }
+        prefixes.forEach(action);
+        try (var _ = state.stay()) {
+            state.forEachItem(history, item -> {
+                String name = item.name().toString();
+                Stamp stamp = KeptFiles.isContentName(name) ? state.stat(history.child(item.name())) : null;
+                if (stamp != null) {
+                    action.accept(content(Digest.parse(name), stamp));
+                }
+                return true;
+            });
         }
-        return old;
+    }
+
+    private OldContent content(Digest digest, Stamp stamp) {
+        boolean wasPlaced = stamp.ctimeNanos() >= openedNanos && !unplaced.containsKey(digest);
+        return new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced);
+    }
+
+    /// The next old contents, in the order of their digests. Reads the whole directory.
+    ///
+    /// @param after the last one that the caller has read; null for the first ones
+    public List<OldContent> after(@Nullable Digest after, int limit) throws IOException {
+        FirstInOrder<OldContent> first = new FirstInOrder<>(Comparator.comparing(OldContent::digest), limit);
+        forEach(one -> {
+            if (after == null || one.digest().compareTo(after) > 0) {
+                first.add(one);
+            }
+        });
+        return first.toList();
     }
 
     /// Opens an old content without verifying it.

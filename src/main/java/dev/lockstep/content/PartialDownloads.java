@@ -1,6 +1,5 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.folder.Stamp;
@@ -10,6 +9,7 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -41,13 +41,13 @@ public final class PartialDownloads {
 
     /// The contents with kept bytes.
     public List<Digest> list() throws IOException {
-        return state.list(staged).stream()
-                .map(item -> item.name().toString())
-                .filter(name -> name.endsWith(BEGUN))
-                .map(name -> name.substring(0, name.length() - BEGUN.length()))
-                .filter(KeptFiles::isContentName)
-                .map(Digest::parse)
-                .toList();
+        List<Digest> begun = new ArrayList<>();
+        state.forEachItem(staged, item -> {
+            String name = item.isNameable() ? item.name().toString() : "";
+            String digest = name.endsWith(BEGUN) ? name.substring(0, name.length() - BEGUN.length()) : "";
+            return !KeptFiles.isContentName(digest) || begun.add(Digest.parse(digest));
+        });
+        return begun;
     }
 
     /// Removes the kept bytes, once the content is complete or they are found to be wrong.
@@ -72,12 +72,10 @@ public final class PartialDownloads {
     ///
     /// @param age how long ago a time of the file system was, in nanoseconds since 1970
     public void dropOld(LongFunction<Duration> age) throws IOException {
-        for (DirectoryItem item : state.list(staged)) {
-            if (item.isNameable() && item.name().toString().endsWith(BEGUN)) {
-                Stamp stamp = state.stat(staged.child(item.name()));
-                if (stamp != null && age.apply(stamp.mtimeNanos()).compareTo(KEPT_MAX) > 0) {
-                    state.unlinkIfThere(staged.child(item.name()));
-                }
+        for (Digest digest : list()) {
+            Stamp stamp = state.stat(path(digest));
+            if (stamp != null && age.apply(stamp.mtimeNanos()).compareTo(KEPT_MAX) > 0) {
+                drop(digest);
             }
         }
     }

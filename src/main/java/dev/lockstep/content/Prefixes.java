@@ -1,6 +1,5 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.RenameMode;
@@ -11,11 +10,12 @@ import dev.lockstep.model.Digest;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class Prefixes {
 
     private final FolderRoot state;
     private final RelativePath history;
-    /// From the last [#list]: the longest content of each shared file, with the stamp of that file.
+    /// From the last [#forEach]: the longest content of each shared file, with the stamp of that file.
     private final Map<Digest, Stamp> longest = new HashMap<>();
 
     private record Prefix(Digest digest, RelativePath file, long sizeBytes) {}
@@ -92,51 +92,53 @@ final class Prefixes {
         return file != null && file.sizeBytes() >= prefix.sizeBytes() ? prefix : null;
     }
 
-    /// The space of a shared file counts for its longest content. Removes links without a file, and files without
-    /// a link.
-    synchronized List<OldContent> list() throws IOException {
-        Map<RelativePath, List<Prefix>> byFile = new HashMap<>();
-        for (DirectoryItem item : state.list(history)) {
+    /// Passes each content once. The space of a shared file counts for its longest content. Removes links without a
+    /// file, and files without a link. Needs memory for each shared file, but not for each content.
+    synchronized void forEach(Consumer<OldContent> action) throws IOException {
+        Set<RelativePath> files = new HashSet<>();
+        Map<RelativePath, Prefix> longestOfFile = new HashMap<>();
+        state.forEachItem(history, item -> {
             String name = item.name().toString();
             if (name.startsWith(SHARED)) {
-                byFile.putIfAbsent(history.child(item.name()), new ArrayList<>());
+                files.add(history.child(item.name()));
             } else if (name.endsWith(SUFFIX) && KeptFiles.isContentName(name.replace(SUFFIX, ""))) {
-                Prefix prefix = find(Digest.parse(name.replace(SUFFIX, "")));
-                if (prefix == null) {
-                    state.unlinkIfThere(history.child(item.name()));
-                } else {
-                    byFile.computeIfAbsent(prefix.file(), _ -> new ArrayList<>())
-                            .add(prefix);
-                }
+                visit(Digest.parse(name.replace(SUFFIX, "")), longestOfFile, action);
+            }
+            return true;
+        });
+        longest.clear();
+        for (RelativePath file : files) {
+            Stamp stamp = state.stat(file);
+            Prefix last = longestOfFile.get(file);
+            if (stamp == null || last == null) {
+                state.unlinkIfThere(file);
+            } else {
+                longest.put(last.digest(), stamp);
+                action.accept(new OldContent(
+                        last.digest(), OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), false));
             }
         }
-        longest.clear();
-        List<OldContent> old = new ArrayList<>();
-        for (Map.Entry<RelativePath, List<Prefix>> one : byFile.entrySet()) {
-            list(one.getKey(), one.getValue(), old);
-        }
-        return old;
     }
 
-    private void list(RelativePath file, List<Prefix> prefixes, List<OldContent> old) throws IOException {
-        Stamp stamp = state.stat(file);
-        if (stamp == null || prefixes.isEmpty()) {
-            state.unlinkIfThere(file);
+    /// Passes the shorter one of this content and the longest so far of the same file, and keeps the other.
+    private void visit(Digest digest, Map<RelativePath, Prefix> longestOfFile, Consumer<OldContent> action)
+            throws IOException {
+        Prefix prefix = find(digest);
+        if (prefix == null) {
+            state.unlinkIfThere(link(digest));
             return;
         }
-        prefixes.sort(Comparator.comparingLong(Prefix::sizeBytes));
-        Digest last = prefixes.removeLast().digest();
-        longest.put(last, stamp);
-        old.add(new OldContent(last, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), false));
-        for (Prefix prefix : prefixes) {
-            Stamp link = state.stat(link(prefix.digest()));
-            if (link != null) {
-                old.add(new OldContent(prefix.digest(), 0, link.ctimeNanos(), false));
-            }
+        Prefix before = longestOfFile.get(prefix.file());
+        Prefix shorter = before == null || before.sizeBytes() < prefix.sizeBytes()
+                ? longestOfFile.put(prefix.file(), prefix)
+                : prefix;
+        Stamp link = shorter == null ? null : state.stat(link(shorter.digest()));
+        if (shorter != null && link != null) {
+            action.accept(new OldContent(shorter.digest(), 0, link.ctimeNanos(), false));
         }
     }
 
-    /// Removing the longest content removes the shared file, unless that has grown since [#list].
+    /// Removing the longest content removes the shared file, unless that has grown since [#forEach].
     synchronized void remove(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         Stamp listed = longest.remove(digest);

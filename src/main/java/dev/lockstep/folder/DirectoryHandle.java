@@ -32,18 +32,25 @@ public final class DirectoryHandle implements AutoCloseable {
     ///
     /// @throws FolderException also if reading fails partway
     public List<DirectoryItem> list() throws FolderException {
+        List<DirectoryItem> items = new ArrayList<>();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = readNext(items);
+        }
+        return items;
+    }
+
+    /// Adds the entries that one call of the kernel returns.
+    ///
+    /// @return false at the end of the directory
+    boolean readNext(List<DirectoryItem> items) throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
-            List<DirectoryItem> items = new ArrayList<>();
-            while (true) {
-                long bytes = NativeCalls.call(
-                        scratch, SystemCall.GETDENTS64, number, scratch.io().address(), Scratch.IO_BYTES, 0);
-                if (NativeFolderRoot.require(bytes, "list", path) == 0) {
-                    return items;
-                }
-                decode(scratch.io(), bytes, items);
-            }
+            long bytes = NativeCalls.call(
+                    scratch, SystemCall.GETDENTS64, number, scratch.io().address(), Scratch.IO_BYTES, 0);
+            decode(scratch.io(), NativeFolderRoot.require(bytes, "list", path), items);
+            return bytes > 0;
         } finally {
             scratches.give(scratch);
             descriptor.release();

@@ -12,21 +12,22 @@ import dev.lockstep.transfer.Transfer;
 import java.time.InstantSource;
 
 /// Keeps old and undone contents on enough servers, and within their limits.
-record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
+record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
     /// Answers the calls of peers for contents from now on.
     static ContentUpkeep open(
             ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
         PeerQuestions questions = agreement.questions();
         ContentSearch search = replication.search();
+        Redundancy.Sources sources = new Redundancy.Sources(
+                run.node(),
+                questions::addressees,
+                storage.catalog(),
+                storage.contents(),
+                search,
+                replication.replica(),
+                System::nanoTime);
         HistoryKeeper history = new HistoryKeeper(
-                new Redundancy.Sources(
-                        run.node(),
-                        questions::addressees,
-                        storage.catalog(),
-                        storage.contents(),
-                        search,
-                        replication.replica(),
-                        System::nanoTime),
+                sources,
                 agreement.progress(),
                 () -> run.config().tuned().retention(),
                 InstantSource.system(),
@@ -37,7 +38,10 @@ record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper u
                 : replication.lines().serveContent(caller, method, request);
         endpoint.port().serve(Transfer.PREFIX, contents);
         return new ContentUpkeep(
-                history, holders, UndoneKeeper.of(run.config(), storage.stores().undone(), run.runningTime(), search));
+                sources,
+                history,
+                holders,
+                UndoneKeeper.of(run.config(), storage.stores().undone(), run.runningTime(), search));
     }
 
     void begin(ThisRun run, Storage storage, Agreement agreement, Replication replication) {
@@ -52,8 +56,7 @@ record ContentUpkeep(HistoryKeeper history, HolderSurvey holders, UndoneKeeper u
         } else {
             contents.makesRoom(history.roomMaker());
             life.paced("history", history::round);
-            StagedSweep sweep =
-                    new StagedSweep(contents, search, replication.replica(), agreement.consensus()::readIndex);
+            StagedSweep sweep = new StagedSweep(sources, agreement.consensus()::readIndex);
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
             life.paced("undone", undone::round);
         }

@@ -140,7 +140,9 @@ final class OwnChecks implements AutoCloseable {
 
         @Override
         public List<Digest> list() throws IOException {
-            return contents.old().list().stream().map(OldContent::digest).toList();
+            return contents.old().after(null, Integer.MAX_VALUE).stream()
+                    .map(OldContent::digest)
+                    .toList();
         }
 
         @Override

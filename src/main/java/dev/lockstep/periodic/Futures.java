@@ -40,6 +40,15 @@ public final class Futures {
         }
     }
 
+    /// Like [#tryAwait], for a request that only the caller waits for: it is cancelled when the caller gives up.
+    public static <T> Optional<T> awaitOrCancel(Future<T> request, Duration timeout) throws InterruptedException {
+        try {
+            return tryAwait(request, timeout);
+        } finally {
+            request.cancel(false);
+        }
+    }
+
     /// For callers to whom a late result is no failure.
     ///
     /// @throws IOException if the future failed; the message also names the type of the failure

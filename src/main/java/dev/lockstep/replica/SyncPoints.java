@@ -131,7 +131,10 @@ final class SyncPoints implements TurnTaker {
         isSyncing = true;
         Map<Digest, Bytes> others = inline.between(syncedIndex, logIndex);
         Map<Digest, Bytes> toStage = new LinkedHashMap<>();
-        for (Digest digest : isAllPlaced || others.isEmpty() ? Set.<Digest>of() : backlog.contentsToPlace()) {
+        Set<Digest> carried = isAllPlaced || others.isEmpty()
+                ? Set.of()
+                : inline.between(-1, Long.MAX_VALUE).keySet();
+        for (Digest digest : backlog.awaited(carried)) {
             Bytes bytes = inline.get(digest);
             if (bytes != null && inline.placedIn(digest) == null) {
                 toStage.put(digest, bytes);
@@ -198,7 +201,7 @@ final class SyncPoints implements TurnTaker {
     }
 
     private void dropPlaced(Point point) {
-        Set<Digest> waiting = point.toStage().isEmpty() ? Set.of() : backlog.contentsToPlace();
+        Set<Digest> waiting = backlog.awaited(point.toStage().keySet());
         for (Digest digest : point.toStage().keySet()) {
             // An entry counts as waiting until the plan after the one that placed it.
             try {
@@ -212,7 +215,7 @@ final class SyncPoints implements TurnTaker {
     }
 
     private void settleReleased(Point point) {
-        Set<Digest> waiting = point.released().isEmpty() ? Set.of() : backlog.contentsToPlace();
+        Set<Digest> waiting = backlog.awaited(point.released());
         for (Digest digest : point.released()) {
             try {
                 if (!waiting.contains(digest)) {

@@ -53,7 +53,7 @@ public final class HistoryKeeper {
                 parts.catalog(),
                 parts.store(),
                 retention,
-                replica::contentsToPlace,
+                AwaitedContents.of(parts),
                 replica::isSyncingFailing,
                 clock,
                 age);

@@ -6,27 +6,25 @@ import dev.lockstep.content.OldContent;
 import dev.lockstep.content.Room;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.FirstInOrder;
 import dev.lockstep.model.Retention;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Evicts old contents from this node's history. [HistoryKeeper] runs a pass each minute (every ten minutes beyond
 /// 10,000 contents) and when free space halves; a write that lacks room runs one too. A pass removes:
@@ -44,7 +42,8 @@ final class Pruner implements Room.Maker {
     /// How far the file system's clock may be behind.
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /// The contents that a pass has in memory. It reads the directory again for each further part.
+    static final int PART_CONTENTS = 20_000;
     /// While history fills less than this share of its bounds, it accepts copies of all contents.
     private static final double FULL = 0.8;
 
@@ -56,7 +55,7 @@ final class Pruner implements Room.Maker {
     private final Catalog catalog;
     private final ContentStore store;
     private final Supplier<Retention> configured;
-    private final Supplier<CompletableFuture<Set<Digest>>> toPlace;
+    private final AwaitedContents awaited;
     private final BooleanSupplier isSyncingFailing;
     private final InstantSource clock;
     private final LongFunction<Duration> age;
@@ -87,7 +86,6 @@ final class Pruner implements Room.Maker {
         }
     }
 
-    /// @param toPlace completes with the contents that are still to be placed in the folder
     /// @param isSyncingFailing whether a power loss may leave only displaced contents
     /// @param clock for the worth of contents
     /// @param age how long ago a time of the file system was, in nanoseconds since 1970; whatever the wall clock
@@ -96,14 +94,14 @@ final class Pruner implements Room.Maker {
             Catalog catalog,
             ContentStore store,
             Supplier<Retention> configured,
-            Supplier<CompletableFuture<Set<Digest>>> toPlace,
+            AwaitedContents awaited,
             BooleanSupplier isSyncingFailing,
             InstantSource clock,
             LongFunction<Duration> age) {
         this.catalog = catalog;
         this.store = store;
         this.configured = configured;
-        this.toPlace = toPlace;
+        this.awaited = awaited;
         this.isSyncingFailing = isSyncingFailing;
         this.clock = clock;
         this.age = age;
@@ -138,29 +136,43 @@ final class Pruner implements Room.Maker {
     @Override
     public boolean makeRoom(long bytes) throws IOException {
         try {
-            Set<Digest> needed = toPlace.get().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            return new Pass(needed).run(bytes) || store.room().bytes() >= bytes;
-        } catch (TimeoutException busy) {
-            return false;
-        } catch (ExecutionException failed) {
-            throw new IOException("it is not known which contents are needed", failed);
+            return awaited.awaitCatalog()
+                    && (new Pass().run(bytes) || store.room().bytes() >= bytes);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
+    /// A content that may be removed. The natural order is that of removal.
+    ///
+    /// @param fits false if it exceeds the bound on its own
+    private record Evictable(OldContent content, boolean fits, long worth) implements Comparable<Evictable> {
+        private static final Comparator<Evictable> ORDER = Comparator.comparing(Evictable::fits)
+                .thenComparingLong(Evictable::worth)
+                .thenComparingLong(one -> one.content().sinceNanos())
+                .thenComparing(one -> one.content().digest());
+
+        @Override
+        public int compareTo(Evictable other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    @FunctionalInterface
+    private interface EvictableVisitor {
+        /// @return false to stop
+        boolean visit(Evictable candidate) throws IOException;
+    }
+
     /// One pass over all old contents.
     private final class Pass {
-        private final Set<Digest> needed;
         private final Retention retention = configured.get();
         private Use use = new Use(0, 0);
-        /// Contents that may be removed, in this order.
-        private List<OldContent> candidates = List.of();
+        /// Contents that would have been removed if they were not so young.
+        private Use spared = new Use(0, 0);
 
-        Pass(Set<Digest> needed) {
-            this.needed = needed;
-        }
+        private boolean hasRemoved;
 
         /// @param wantedBytes to be free afterwards, in addition to the space that always stays free
         /// @return whether any content was removed
@@ -168,42 +180,131 @@ final class Pruner implements Room.Maker {
             // `retention` is configured, `allowed` is that grown with the folder, and `kept` is `allowed` unless syncs
             // fail. `fitting` is the limit of the disk. `bounds` combines the limits for `admit`.
             synchronized (Pruner.this) {
-                List<OldContent> all = store.old().list();
-                all.forEach(one -> use = use.with(one.diskBytes()));
-                candidates = all.stream().filter(this::isEvictable).toList();
+                boolean keepsAll = isSyncingFailing.getAsBoolean();
+                removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
                 Retention allowed = allowed();
-                Retention kept = isSyncingFailing.getAsBoolean() ? EVERYTHING : allowed;
-                Predicate<OldContent> isSettled = one -> age(one).compareTo(FRESH) > 0;
-                remove(isSettled.and(one -> age(one).compareTo(kept.age()) > 0));
+                Retention kept = keepsAll ? EVERYTHING : allowed;
                 Retention fitting = fitting(wantedBytes);
-                long leastWorth = last.leastWorth();
-                if (!use.isWithin(kept) || !use.isWithin(fitting)) {
-                    Map<Digest, Long> worth = sort(Math.min(kept.bytesMax(), fitting.bytesMax()));
-                    thinOut(kept, isSettled);
-                    remove(one -> !use.isWithin(fitting));
-                    leastWorth = candidates.isEmpty()
-                            ? Long.MAX_VALUE
-                            : worth.getOrDefault(candidates.getFirst().digest(), RetentionRank.NONE);
-                }
+                long leastWorth =
+                        use.isWithin(kept) && use.isWithin(fitting) ? last.leastWorth() : shrink(kept, fitting);
                 Retention bounds = new Retention(
                         retention.age(),
                         Math.min(allowed.bytesMax(), fitting.bytesMax()),
                         Math.min(retention.countMax(), fitting.countMax()));
                 last = new Last(use, bounds, store.room(), leastWorth);
-                return use.count() < all.size();
+                return hasRemoved;
             }
+        }
+
+        private void removeOlderThan(Duration ageMax) throws IOException {
+            inOrder(
+                    one -> isSettled(one) && age(one).compareTo(ageMax) > 0,
+                    one -> new Evictable(one, true, RetentionRank.NONE),
+                    one -> {
+                        remove(one.content());
+                        return true;
+                    });
+        }
+
+        /// Removes the contents of least worth.
+        ///
+        /// @return the lowest worth of a content that stays; [Long#MAX_VALUE] if none does
+        private long shrink(Retention kept, Retention fitting) throws IOException {
+            WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis()));
+            long bytesMax = Math.min(kept.bytesMax(), fitting.bytesMax());
+            Function<OldContent, Evictable> ranking =
+                    one -> new Evictable(one, one.diskBytes() <= bytesMax, worth.of(one.digest()));
+            if (!use.isWithin(kept)) {
+                inOrder(_ -> true, ranking, one -> thinOut(one.content(), kept));
+            }
+            long[] leastWorth = {Long.MAX_VALUE};
+            inOrder(_ -> true, ranking, one -> {
+                if (use.isWithin(fitting)) {
+                    leastWorth[0] = one.worth();
+                    return false;
+                }
+                remove(one.content());
+                return true;
+            });
+            return leastWorth[0];
+        }
+
+        /// A content that is too young counts as removed, so that no content of higher worth is removed in its place.
+        ///
+        /// @return false if the rest is within the bounds without removing this one
+        private boolean thinOut(OldContent one, Retention bounds) throws IOException {
+            if (new Use(use.count() - spared.count(), use.bytes() - spared.bytes()).isWithin(bounds)) {
+                return false;
+            }
+            if (isSettled(one)) {
+                remove(one);
+            } else {
+                spared = spared.with(one.diskBytes());
+            }
+            return true;
+        }
+
+        /// Visits the chosen contents that may be removed, in the order of removal.
+        private void inOrder(
+                Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking, EvictableVisitor visitor)
+                throws IOException {
+            Evictable after = null;
+            do {
+                after = visit(partAfter(after, isChosen, ranking), visitor);
+            } while (after != null);
+        }
+
+        /// Reads the directory, which also measures [#use] again.
+        private List<Evictable> partAfter(
+                @Nullable Evictable after, Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking)
+                throws IOException {
+            FirstInOrder<Evictable> first = new FirstInOrder<>(Comparator.<Evictable>naturalOrder(), PART_CONTENTS);
+            use = new Use(0, 0);
+            store.old().forEach(one -> {
+                use = use.with(one.diskBytes());
+                Evictable candidate = isChosen.test(one) && isEvictable(one) ? ranking.apply(one) : null;
+                if (candidate != null && (after == null || candidate.compareTo(after) > 0)) {
+                    first.add(candidate);
+                }
+            });
+            return first.toList();
+        }
+
+        /// @return the last candidate if another part is to be visited, else null
+        private @Nullable Evictable visit(List<Evictable> part, EvictableVisitor visitor) throws IOException {
+            Set<Digest> needed = awaited.among(
+                            part.stream().map(one -> one.content().digest()).collect(Collectors.toSet()))
+                    .keySet();
+            for (Evictable one : part) {
+                if (Thread.currentThread().isInterrupted()
+                        || (!needed.contains(one.content().digest()) && !visitor.visit(one))) {
+                    return null;
+                }
+            }
+            return part.size() == PART_CONTENTS ? part.getLast() : null;
+        }
+
+        private void remove(OldContent one) throws IOException {
+            store.old().remove(one.digest());
+            use = use.without(one);
+            hasRemoved = true;
         }
 
         private Duration age(OldContent one) {
             return age.apply(one.sinceNanos());
         }
 
-        /// Whether a content may be removed. One that became history after `needed` was determined may be needed.
+        private boolean isSettled(OldContent one) {
+            return age(one).compareTo(FRESH) > 0;
+        }
+
+        /// Whether a content may be removed, unless it is still to be placed. The commit that needs a very new one may
+        /// not be in the catalog yet.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
             // It may have just left staging, while a proposal whose commit is on its way relies on this copy.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
-            return !mayBeProposed && since.compareTo(TICK) > 0 && !needed.contains(one.digest());
+            return !mayBeProposed && since.compareTo(TICK) > 0;
         }
 
         private Retention allowed() throws IOException {
@@ -229,45 +330,6 @@ final class Pruner implements Room.Maker {
             long bytes = room.bytes() + use.bytes();
             long files = room.files() / 2 + use.count() / 2;
             return new Retention(retention.age(), (wantedBytes > bytes ? bytes : bytes - wantedBytes) / 2, files);
-        }
-
-        /// Sorts the candidates by worth. Contents that exceed the bound on their own come first.
-        private Map<Digest, Long> sort(long bytesMax) {
-            Map<Digest, Long> worth =
-                    worth(candidates.stream().map(OldContent::digest).toList());
-            candidates = candidates.stream()
-                    .sorted(Comparator.comparing((OldContent one) -> one.diskBytes() <= bytesMax)
-                            .thenComparingLong(one -> worth.getOrDefault(one.digest(), RetentionRank.NONE))
-                            .thenComparingLong(OldContent::sinceNanos))
-                    .toList();
-            return worth;
-        }
-
-        /// Removes the contents of least worth. Those that are too young count as removed, so that no content of
-        /// higher worth is removed in their place.
-        private void thinOut(Retention bounds, Predicate<OldContent> isSettled) throws IOException {
-            Set<OldContent> surplus = new HashSet<>();
-            Use rest = use;
-            for (OldContent one : candidates) {
-                if (!rest.isWithin(bounds)) {
-                    surplus.add(one);
-                    rest = rest.without(one);
-                }
-            }
-            remove(isSettled.and(surplus::contains));
-        }
-
-        private void remove(Predicate<OldContent> isToGo) throws IOException {
-            List<OldContent> staying = new ArrayList<>();
-            for (OldContent one : candidates) {
-                if (isToGo.test(one) && !Thread.currentThread().isInterrupted()) {
-                    store.old().remove(one.digest());
-                    use = use.without(one);
-                } else {
-                    staying.add(one);
-                }
-            }
-            candidates = staying;
         }
     }
 

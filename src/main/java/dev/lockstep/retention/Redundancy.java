@@ -42,7 +42,7 @@ public final class Redundancy {
     /// Further ones are checked again by the next pass.
     private static final int UNREPLACED_MAX = 1024;
 
-    private static final int NAMED_MAX = 5;
+    static final int NAMED_MAX = 5;
     private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
     /// After so long a round stops copying, so that the count stays fresh.
     private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
@@ -246,7 +246,7 @@ public final class Redundancy {
             followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
             return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
                     && (isLogMoving
-                            || !Futures.tryAwait(
+                            || !Futures.awaitOrCancel(
                                             parts.replica().hasPlaced(appliedIndex), Duration.ofNanos(FOLLOWING_NANOS))
                                     .orElse(true));
         }
@@ -315,8 +315,9 @@ public final class Redundancy {
             long fewBefore = published.count().few();
             fallenNanos = few < fewBefore || fewBefore == 0 ? nowNanos : fallenNanos;
             List<Supplier<String>> leavingWith = new ArrayList<>();
-            current.leaving().forEach(entry -> leavingWith.add(() -> path(entry.id())));
-            shortfall.leaving().forEach(line -> leavingWith.add(() -> "an old version of " + path(line)));
+            List<HistoryRecord> leavingOld = shortfall.leaving();
+            current.someLeaving().forEach(entry -> leavingWith.add(() -> path(entry.id())));
+            leavingOld.forEach(line -> leavingWith.add(() -> "an old version of " + path(line)));
             published = new Published(
                     keepers,
                     new HolderCount(
@@ -324,13 +325,13 @@ public final class Redundancy {
                             few,
                             nowNanos - fallenNanos > LASTING_NANOS,
                             current.nowhere(),
-                            files(leavingWith)));
+                            files(current.leaving() + leavingOld.size(), leavingWith)));
         }
     }
 
-    private static HolderCount.Files files(List<Supplier<String>> paths) {
+    private static HolderCount.Files files(long count, List<Supplier<String>> paths) {
         return new HolderCount.Files(
-                paths.size(),
+                count,
                 paths.stream().limit(NAMED_MAX).map(Supplier::get).distinct().toList());
     }
 

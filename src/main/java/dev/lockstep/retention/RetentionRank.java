@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The worth of old contents to users. It depends only on the records of the catalog, so nodes that cannot keep
@@ -33,6 +34,19 @@ final class RetentionRank {
     static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
         Map<Digest, Long> worth = new HashMap<>();
         contents.forEach(content -> worth.put(content, NONE));
+        rank(view, nowMillis, (content, own) -> worth.computeIfPresent(content, (_, known) -> Math.max(known, own)));
+        return worth;
+    }
+
+    /// Like [#of(Catalog.View, Collection, long)], for any number of contents.
+    static WorthTable ofAll(Catalog.View view, long nowMillis) {
+        WorthTable worth = new WorthTable();
+        rank(view, nowMillis, worth::add);
+        return worth;
+    }
+
+    /// @param worth may receive a content several times; the highest value counts
+    private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
         view.forEachHistory(lines -> {
             int last = last(view, lines);
             Entry live = view.entry(lines.getLast().entry());
@@ -42,8 +56,7 @@ final class RetentionRank {
                     && state(lines.get(last)) instanceof Content.File before
                     && before.sizeBytes() < file.sizeBytes()) {
                 // The copy of a growing file holds its earlier versions, too.
-                worth.computeIfPresent(
-                        file.digest(), (_, known) -> Math.max(known, of(lines.get(last), false, true, nowMillis)));
+                worth.accept(file.digest(), of(lines.get(last), false, true, nowMillis));
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
             long before = NONE;
@@ -55,12 +68,11 @@ final class RetentionRank {
                 // The shorter versions of a grown file are removed with the longest one.
                 before = isGrown(line) ? Math.max(before, own) : own;
                 Digest content = content(line);
-                if (content != null && worth.containsKey(content)) {
-                    worth.merge(content, before, Math::max);
+                if (content != null) {
+                    worth.accept(content, before);
                 }
             }
         });
-        return worth;
     }
 
     /// The index of the last version that differs from the file's current one, and is whole if any is.

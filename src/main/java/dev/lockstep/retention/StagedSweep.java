@@ -2,20 +2,23 @@ package dev.lockstep.retention;
 
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.model.Digest;
-import dev.lockstep.periodic.Futures;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,30 +35,30 @@ public final class StagedSweep {
     /// An hour. A node that does not answer may rely on a staged content, but not for ever.
     private static final int UNANSWERED_ROUNDS = 240;
 
-    private static final int CONTENTS_MAX = 50_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /// Further staged contents are left to later rounds.
+    private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
     private final ContentStore store;
     private final ContentSearch search;
     private final FolderReplica replica;
+    private final AwaitedContents awaited;
     private final Supplier<CompletableFuture<Long>> readIndex;
     /// For how many rounds in a row nobody has claimed a content.
     private Map<Digest, Idle> idle = Map.of();
+    /// Contents that were found to be needed, with an entry that needs them. They cause no further search.
+    private final Map<Digest, EntryId> needed = new HashMap<>();
     /// The commit index after the last round: a claim that had ended by then has its commit in the log.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
     /// @param answeredRounds the last of the rounds, in which every voter has answered
     private record Idle(int rounds, int answeredRounds) {}
 
-    public StagedSweep(
-            ContentStore store,
-            ContentSearch search,
-            FolderReplica replica,
-            Supplier<CompletableFuture<Long>> readIndex) {
-        this.store = store;
-        this.search = search;
-        this.replica = replica;
+    public StagedSweep(Redundancy.Sources parts, Supplier<CompletableFuture<Long>> readIndex) {
+        this.store = parts.store();
+        this.search = parts.search();
+        this.replica = parts.replica();
+        this.awaited = AwaitedContents.of(parts);
         this.readIndex = readIndex;
     }
 
@@ -77,30 +80,44 @@ public final class StagedSweep {
         unneeded.addAll(begun);
         boolean isCaughtUp =
                 committed.state() == Future.State.SUCCESS && replica.handledIndex() >= committed.resultNow();
-        if (!unneeded.isEmpty()) {
-            var toPlace = Futures.tryAwait(replica.contentsToPlace(), PATIENCE);
-            if (toPlace.isEmpty()) {
-                // The next round asks again.
-                return;
-            }
-            unneeded.removeAll(toPlace.get());
-        }
+        needed.entrySet()
+                .removeIf(
+                        one -> !unneeded.contains(one.getKey()) || !awaited.isAwaitedBy(one.getKey(), one.getValue()));
+        unneeded.removeAll(needed.keySet());
         age(unneeded);
         if (isCaughtUp) {
-            for (Digest content : staged) {
-                Idle since = idle.get(content);
-                if (since != null && (since.answeredRounds() > 1 || since.rounds() > UNANSWERED_ROUNDS)) {
-                    store.stagedToHistory(content);
-                }
-            }
-            for (Digest content : begun) {
-                Idle since = idle.get(content);
-                if (since != null && since.answeredRounds() > BEGUN_ROUNDS) {
-                    store.partialDownloads().drop(content);
-                }
-            }
+            sweep(
+                    idleOf(staged, since -> since.answeredRounds() > 1 || since.rounds() > UNANSWERED_ROUNDS),
+                    idleOf(begun, since -> since.answeredRounds() > BEGUN_ROUNDS));
         }
         committed = idle.isEmpty() ? new CompletableFuture<>() : readIndex.get();
+    }
+
+    private List<Digest> idleOf(List<Digest> contents, Predicate<Idle> isLongEnough) {
+        return contents.stream()
+                .filter(one ->
+                        Optional.ofNullable(idle.get(one)).filter(isLongEnough).isPresent())
+                .toList();
+    }
+
+    /// The catalog is searched only now, because most staged contents are placed before they are idle for so long.
+    private void sweep(List<Digest> staged, List<Digest> begun) throws IOException, InterruptedException {
+        Set<Digest> all = new HashSet<>(staged);
+        all.addAll(begun);
+        if (all.isEmpty() || !awaited.awaitCatalog()) {
+            return;
+        }
+        needed.putAll(awaited.among(all));
+        for (Digest content : staged) {
+            if (!needed.containsKey(content)) {
+                store.stagedToHistory(content);
+            }
+        }
+        for (Digest content : begun) {
+            if (!needed.containsKey(content)) {
+                store.partialDownloads().drop(content);
+            }
+        }
     }
 
     private void age(Set<Digest> unneeded) {

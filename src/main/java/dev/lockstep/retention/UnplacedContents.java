@@ -1,104 +1,175 @@
 package dev.lockstep.retention;
 
+import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.periodic.Futures;
+import dev.lockstep.replica.ReplicaStatus;
 import dev.lockstep.transfer.Holders;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /// Counts the holders of the current contents that this node has yet to place. A server that has placed an entry holds
-/// its content, so these are all current contents that it lacks. For one thread.
+/// its content, so these are all current contents that it lacks. They are searched in the stores, one part at a time,
+/// and only if the folder stays behind the log. For one thread.
 final class UnplacedContents {
     /// Most entries are placed sooner, and nobody is asked for their contents.
     private static final long EVERY_NANOS = Duration.ofSeconds(3).toNanos();
-    /// The pause after a count is at least so many times as long as the count.
-    private static final long PAUSE_FACTOR = 10;
-
-    /// A node that is further behind asks for a part only, unless a voter is leaving.
-    private static final long ASKED_MAX = 4096;
+    /// The pause after a search is at least so many times as long as the search.
+    private static final long PAUSE_FACTOR = 50;
+    /// A node that is further behind asks for one such part only, unless a voter is leaving.
+    private static final int ASKED_MAX = 4096;
+    /// Further contents without a holder are only counted.
+    private static final int UNHELD_MAX = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Redundancy.Sources parts;
     private final Keepers keepers;
-    private long endedNanos;
-    private long tookNanos;
+    private final AwaitedContents awaited;
+    private long countedNanos;
+    private long searchedNanos;
+    private long searchTookNanos;
     private long logIndex = -1;
-    private Set<Digest> lacking = Set.of();
-    /// A content that is being moved on all its holders is in this set for one count.
-    private Set<Digest> unheld = Set.of();
+    /// The log index that the control loop had at the last count.
+    private long seenIndex = -1;
 
-    private long few;
-    private long nowhere;
-    private List<Entry> leaving = List.of();
+    private boolean isEmpty = true;
+    private Census last = new Census();
+
+    /// The result of one search.
+    private static final class Census {
+        /// A content that is being moved on all its holders is in this set for one count.
+        private final Set<Digest> unheld = new HashSet<>();
+        /// The sum of the hash codes of those that do not fit into it: equal sums mean that none is new.
+        private long furtherUnheld;
+
+        private final List<Digest> gone = new ArrayList<>();
+        private final List<Entry> someLeaving = new ArrayList<>();
+        private long few;
+        private long nowhere;
+        private long leaving;
+        /// The contents that were asked for although they were not known to have no holder.
+        private long asked;
+
+        private boolean hasNewUnheld;
+        private boolean isPartial;
+    }
 
     UnplacedContents(Redundancy.Sources parts, Keepers keepers) {
         this.parts = parts;
         this.keepers = keepers;
-        this.endedNanos = parts.clock().getAsLong();
+        this.awaited = AwaitedContents.of(parts);
+        this.countedNanos = parts.clock().getAsLong();
+        this.searchedNanos = countedNanos;
     }
 
     /// Counts if it is time.
     ///
     /// @param wantedIndex until the count covers this log index, it does not wait for entries to be placed
     void count(long wantedIndex) throws InterruptedException {
-        long beganNanos = parts.clock().getAsLong();
         boolean isUrgent = logIndex < wantedIndex || keepers.leaving().isPresent();
-        if (beganNanos - endedNanos < (isUrgent ? tookNanos : Math.max(EVERY_NANOS, PAUSE_FACTOR * tookNanos))) {
-            return;
+        if (isUrgent || parts.clock().getAsLong() - countedNanos >= EVERY_NANOS) {
+            Optional<ReplicaStatus> status = awaited.awaitCatalog()
+                    ? Futures.awaitOrCancel(parts.replica().status(), PATIENCE)
+                    : Optional.empty();
+            status.ifPresent(now -> count(now, isUrgent));
+            countedNanos = parts.clock().getAsLong();
         }
-        long handledIndex = parts.replica().handledIndex();
-        try {
-            Map<Digest, Entry> toPlace = Futures.await(parts.replica().toPlace(), PATIENCE);
-            // While its deletions are halted, a server lacks files that it does not place.
-            boolean isWhole = !isUrgent
-                    || Futures.await(parts.replica().status(), PATIENCE).deletionsHalted() == null;
-            List<Digest> waiting = toPlace.keySet().stream()
-                    .filter(one -> isUrgent || lacking.contains(one))
-                    .toList();
-            List<Digest> asked = waiting.stream()
-                    .sorted(Comparator.comparing((Digest one) -> !unheld.contains(one))
-                            .thenComparing(one -> one))
-                    .limit(keepers.leaving().isPresent() ? Long.MAX_VALUE : unheld.size() + ASKED_MAX)
-                    .toList();
-            boolean isCertain = judge(toPlace, asked) && asked.size() == waiting.size();
-            logIndex = isWhole && isCertain ? handledIndex : logIndex;
-            lacking = toPlace.keySet();
-        } catch (IOException busy) {
-            // The last count stays.
-        }
-        endedNanos = parts.clock().getAsLong();
-        tookNanos = endedNanos - beganNanos;
     }
 
-    /// @return false if a content has no holder for the first time
-    private boolean judge(Map<Digest, Entry> toPlace, List<Digest> asked) {
-        Holders holders = parts.search().holders(asked);
-        List<Digest> withoutHolder =
-                asked.stream().filter(one -> holders.of(one).isEmpty()).toList();
-        List<Digest> again = withoutHolder.stream().filter(unheld::contains).toList();
-        List<Digest> gone = holders.unreached().isEmpty() ? again : List.of();
-        nowhere = gone.size();
-        boolean isSilent = keepers.leaving()
-                .filter(one -> holders.unreached().contains(one))
-                .isPresent();
-        leaving = (isSilent ? again.stream() : asked.stream().filter(one -> keepers.isLeavingWith(holders.of(one))))
-                .map(toPlace::get)
-                .toList();
-        few = asked.stream()
-                .filter(one -> !holders.of(one).isEmpty() && isShort(holders.of(one)))
-                .filter(one -> keepers.lacking(one, holders).indexOf(parts.self()) == 0)
-                .count();
-        parts.store().lost().set(gone);
-        unheld = Set.copyOf(withoutHolder);
-        return again.size() == withoutHolder.size();
+    private void count(ReplicaStatus status, boolean isUrgent) {
+        long dueIndex = isUrgent ? Long.MAX_VALUE : seenIndex;
+        seenIndex = status.handledIndex();
+        isEmpty = status.placedIndex() >= status.handledIndex();
+        long beganNanos = parts.clock().getAsLong();
+        boolean isHurried = keepers.leaving().isPresent() || (isUrgent && !last.isPartial);
+        Census found;
+        if (isEmpty || status.placedIndex() >= dueIndex) {
+            found = new Census();
+        } else if (beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
+            found = search(dueIndex);
+            searchedNanos = parts.clock().getAsLong();
+            searchTookNanos = searchedNanos - beganNanos;
+        } else {
+            return;
+        }
+        // While its deletions are halted, a server lacks files that it does not place.
+        boolean isWhole = !found.isPartial && (!isUrgent || status.deletionsHalted() == null);
+        boolean isCertain =
+                !found.hasNewUnheld && (found.furtherUnheld == 0 || found.furtherUnheld == last.furtherUnheld);
+        logIndex = isWhole && isCertain ? status.handledIndex() : logIndex;
+        parts.store().lost().set(found.gone);
+        last = found;
+    }
+
+    /// @param dueIndex contents of later commits are left out
+    private Census search(long dueIndex) {
+        Census found = new Census();
+        EntryId after = EntryId.ROOT;
+        while (true) {
+            List<Entry> files = awaited.filesAfter(after, ASKED_MAX);
+            Map<Digest, Entry> due = new LinkedHashMap<>();
+            for (Entry entry : files) {
+                if (entry.content() instanceof Content.File file
+                        && entry.revision().logIndex() <= dueIndex) {
+                    due.put(file.digest(), entry);
+                }
+            }
+            Holders holders = parts.search().holders(due.keySet());
+            due.forEach((content, entry) -> judge(content, entry, holders, found));
+            found.isPartial = files.size() >= ASKED_MAX
+                    && found.asked >= ASKED_MAX
+                    && keepers.leaving().isEmpty();
+            if (files.size() < ASKED_MAX || found.isPartial) {
+                return found;
+            }
+            after = files.getLast().id();
+        }
+    }
+
+    private void judge(Digest content, Entry entry, Holders holders, Census found) {
+        Set<NodeId> having = holders.of(content);
+        found.asked += last.unheld.contains(content) ? 0 : 1;
+        boolean isUnheldAgain = having.isEmpty() && addUnheld(content, found);
+        if (isUnheldAgain && holders.unreached().isEmpty()) {
+            found.nowhere++;
+            if (found.gone.size() < UNHELD_MAX) {
+                found.gone.add(content);
+            }
+        }
+        boolean isSilent =
+                keepers.leaving().filter(holders.unreached()::contains).isPresent();
+        if (isSilent ? isUnheldAgain : keepers.isLeavingWith(having)) {
+            found.leaving++;
+            if (found.someLeaving.size() < Redundancy.NAMED_MAX) {
+                found.someLeaving.add(entry);
+            }
+        }
+        if (!having.isEmpty()
+                && isShort(having)
+                && keepers.lacking(content, holders).indexOf(parts.self()) == 0) {
+            found.few++;
+        }
+    }
+
+    /// @return whether the content had no holder at the last count either
+    private boolean addUnheld(Digest content, Census found) {
+        if (found.unheld.size() >= UNHELD_MAX) {
+            found.furtherUnheld += Integer.toUnsignedLong(content.hashCode()) + 1;
+            return last.furtherUnheld != 0;
+        }
+        found.unheld.add(content);
+        found.hasNewUnheld |= !last.unheld.contains(content);
+        return last.unheld.contains(content);
     }
 
     /// A witness keeps a current content until the servers have it, so it counts.
@@ -111,7 +182,7 @@ final class UnplacedContents {
     }
 
     boolean isEmpty() {
-        return lacking.isEmpty();
+        return isEmpty;
     }
 
     /// The count covers the commits up to here.
@@ -121,16 +192,21 @@ final class UnplacedContents {
 
     /// The number of contents with too few holders that no other node counts.
     long few() {
-        return few;
+        return last.few;
     }
 
     /// The number of contents that no voter holds.
     long nowhere() {
-        return nowhere;
+        return last.nowhere;
     }
 
-    /// Entries whose content only the voter that is leaving holds, or may hold if it does not answer.
-    List<Entry> leaving() {
-        return leaving;
+    /// The number of entries whose content only the voter that is leaving holds, or may hold if it does not answer.
+    long leaving() {
+        return last.leaving;
+    }
+
+    /// The first of these entries.
+    List<Entry> someLeaving() {
+        return last.someLeaving;
     }
 }

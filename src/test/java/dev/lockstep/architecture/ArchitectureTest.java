@@ -150,7 +150,7 @@ class ArchitectureTest {
                                 .flatMap(block -> block.getCaughtThrowables().stream())
                                 .anyMatch(caught -> caught.isEquivalentTo(ExecutionException.class)))
                         .map(JavaClass::getSimpleName))
-                .containsOnly("Futures", "LineTrial", "Pruner", "RatisConsensus", "Run", "VolumeDriver");
+                .containsOnly("Futures", "LineTrial", "RatisConsensus", "Run", "VolumeDriver");
     }
 
     @Test

@@ -68,17 +68,17 @@ final class OldContentsTest {
     void onlyWhatWasStagedMayBeCountedOn() throws IOException {
         Digest placed = aPlacedContent();
         store.stagedToHistory(placed);
-        assertThat(store.old().list()).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
+        assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
         store.stage(placed, content(0));
         store.stagedToHistory(placed);
-        assertThat(store.old().list()).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
+        assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
     }
 
     /// What the clock of the file system dates before the store was opened may have been there before.
     private Digest aPlacedContent() throws IOException {
         for (int i = 0; ; i++) {
             keep(i);
-            for (OldContent one : store.old().list()) {
+            for (OldContent one : store.old().after(null, 10_000)) {
                 if (one.wasPlaced()) {
                     return one.digest();
                 }

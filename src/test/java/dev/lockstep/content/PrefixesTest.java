@@ -50,20 +50,22 @@ final class PrefixesTest {
 
     @Test
     void spaceCountsOnceAndIsFreedWithTheLongest() throws IOException {
-        assertThat(scene.store.old().list()).extracting(OldContent::diskBytes).containsExactlyInAnyOrder(4096L, 0L, 0L);
+        assertThat(scene.store.old().after(null, 10_000))
+                .extracting(OldContent::diskBytes)
+                .containsExactlyInAnyOrder(4096L, 0L, 0L);
 
         scene.store.old().remove(REVISIONS.getFirst().digest());
         assertThat(Verified.isWhole(scene.store, REVISIONS.getFirst())).isFalse();
         assertThat(Verified.isWhole(scene.store, REVISIONS.get(1))).isTrue();
 
         scene.store.old().remove(REVISIONS.getLast().digest());
-        assertThat(scene.store.old().list()).isEmpty();
+        assertThat(scene.store.old().after(null, 10_000)).isEmpty();
         assertThat(home.resolve("state/history")).isEmptyDirectory();
     }
 
     @Test
     void fileThatGrowsWhileHistoryIsPrunedStays() throws IOException {
-        assertThat(scene.store.old().list()).hasSize(3);
+        assertThat(scene.store.old().after(null, 10_000)).hasSize(3);
         Files.writeString(shared, "d", StandardOpenOption.APPEND);
 
         scene.store.old().remove(REVISIONS.getLast().digest());

@@ -3,7 +3,6 @@ package dev.lockstep.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.linux.Errno;
-import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Problem;
@@ -67,15 +66,15 @@ final class BarrierTest {
         assertThat(solo.answer(solo.replica().lacking(Set.of(missing.id()), solo.logIndex())))
                 .containsExactly(missing.id());
         assertThat(solo.status().placedIndex()).isLessThan(solo.logIndex());
-        CompletableFuture<Set<Digest>> contents = solo.replica().contentsToPlace();
+        CompletableFuture<Boolean> compared = solo.replica().compared();
         CompletableFuture<List<Problem>> placed = solo.replica().placed(solo.logIndex(), Set.of());
         solo.turn();
         assertThat(placed).isNotDone();
+        assertThat(compared).isNotDone();
 
         solo.replay();
         solo.replica().caughtUp();
-        assertThat(solo.answer(contents))
-                .containsExactly(SoloFolder.file("committed before the kill").digest());
+        assertThat(solo.answer(compared)).isTrue();
         solo.awaitSettled();
         assertThat(solo.files()).containsKey("f");
     }

@@ -22,9 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -45,7 +43,8 @@ final class PrunerTest {
 
     private final long startMillis = System.currentTimeMillis();
     private final Edited edited = new Edited();
-    private final Set<Digest> needed = new HashSet<>();
+
+    private CompletableFuture<Boolean> compared = CompletableFuture.completedFuture(true);
     private SmallDisk disk;
     private NativeFolderRoot state;
     private NativeFolderRoot folder;
@@ -89,7 +88,7 @@ final class PrunerTest {
                 edited.catalog,
                 store,
                 () -> retention,
-                () -> CompletableFuture.completedFuture(needed),
+                new AwaitedContents(edited.catalog, store.inFolder(), () -> compared),
                 () -> isSyncingFailing,
                 () -> Instant.now().plus(later),
                 sinceNanos -> age.apply(sinceNanos));
@@ -123,7 +122,7 @@ final class PrunerTest {
         disk.sizeBytes = 0;
         Pruner pruner = pruner(ALL);
         pruner.makeRoom(0);
-        assertThat(store.old().list()).hasSize(5);
+        assertThat(store.old().after(null, 10_000)).hasSize(5);
         assertThat(pruner.isRoomShrinking()).isFalse();
     }
 
@@ -230,9 +229,40 @@ final class PrunerTest {
     @Test
     void whatIsStillToBePlacedStays() throws IOException {
         change("file", 3);
-        needed.add(Edited.digest(text("file", 1)));
+        edited.write("copy", text("file", 1), nextMillis());
         pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
         assertThat(kept("file", 3)).containsExactly(1);
+    }
+
+    /// The oldest content, which is removed first, belongs to an entry on the last page of the catalog.
+    @Test
+    void historyOfSeveralPartsIsPrunedWithoutListingItWhole() throws IOException {
+        int unranked = Pruner.PART_CONTENTS + 500;
+        for (int i = 0; i < unranked; i++) {
+            Files.createFile(directory.resolve("state/history/" + Edited.digest("unranked " + i)));
+        }
+        for (int i = 0; i < 600; i++) {
+            edited.write("other" + i, "other", nextMillis());
+        }
+        edited.write("waiting", "unranked 0", nextMillis());
+        change("file", 3);
+
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 4));
+        pruner.makeRoom(0);
+
+        assertThat(disk.wholeListings).isZero();
+        assertThat(pruner.count()).isEqualTo(4);
+        assertThat(kept("file", 3)).hasSize(3);
+        assertThat(store.stands(Edited.digest("unranked 0"))).isTrue();
+    }
+
+    @Test
+    void nothingIsRemovedWhileTheCatalogMayLackCommits() throws IOException {
+        change("file", 3);
+        compared = new CompletableFuture<>();
+        compared.completeExceptionally(new IOException("stopping"));
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        assertThat(kept("file", 3)).hasSize(3);
     }
 
     @Test

@@ -26,6 +26,8 @@ final class SmallDisk implements InvocationHandler {
     private final Object real;
     private final Path location;
     volatile long sizeBytes;
+    /// How often all entries of a directory were read into memory.
+    int wholeListings;
     /// A file that changed five minutes earlier than the system says.
     volatile @Nullable Name old;
 
@@ -61,6 +63,7 @@ final class SmallDisk implements InvocationHandler {
         Object[] plain = arguments == null
                 ? new Object[0]
                 : Arrays.stream(arguments).map(SmallDisk::unwrapped).toArray();
+        wholeListings += method.getName().equals("list") ? 1 : 0;
         if (method.getName().equals("freeSpace")) {
             return new FreeSpace(sizeBytes, Math.max(0, freeBytes()), 0, 0);
         }

@@ -212,11 +212,11 @@ final class SimulatedProcess {
         }
     }
 
-    /// Runs work that waits for the entries that are to be placed.
+    /// Runs work that waits until the catalog was compared with the index.
     ///
-    /// @return empty if the loop does not know them yet
+    /// @return empty if that has not happened yet
     <T> Optional<T> blocking(Callable<T> work) {
-        return asking(() -> replica().toPlace().isDone()) ? Optional.of(asking(work)) : Optional.empty();
+        return asking(() -> replica().compared().isDone()) ? Optional.of(asking(work)) : Optional.empty();
     }
 
     /// Runs work that waits for answers of the control loop.

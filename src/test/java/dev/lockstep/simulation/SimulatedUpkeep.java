@@ -73,20 +73,21 @@ final class SimulatedUpkeep {
                 () -> SimulatedTransfer.nodes(process.members().servers());
         this.process = process;
         this.simulation = simulation;
+        Redundancy.Sources sources = new Redundancy.Sources(
+                self,
+                servers,
+                process.catalog(),
+                process.contents(),
+                search,
+                process.replica(),
+                simulation.time()::nowNanos);
         this.keeper = new HistoryKeeper(
-                new Redundancy.Sources(
-                        self,
-                        servers,
-                        process.catalog(),
-                        process.contents(),
-                        search,
-                        process.replica(),
-                        simulation.time()::nowNanos),
+                sources,
                 new LogProgress(0),
                 () -> simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
                 machine,
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
-        this.sweep = new StagedSweep(process.contents(), search, process.replica(), consensus::readIndex);
+        this.sweep = new StagedSweep(sources, consensus::readIndex);
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
         this.seats = new Seats(machine.member(), consensus, new JoinCalls());
     }
