@@ -13,6 +13,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,40 @@ final class FolderIndexTest {
             for (int step = 0; step < STEPS; step++) {
                 write(index);
                 assertThat(found(index)).as("step %d", step).isEqualTo(found(new FolderIndex(store)));
+                assertThat(index.fileBytes()).as("step %d", step).isEqualTo(recordedBytes(index));
                 if (step % 7 == 0) {
                     index.close();
                     index = new FolderIndex(store);
                 }
             }
         }
+    }
+
+    @Test
+    void totalOfBytesIsCountedAfterARunOfTheFirstRelease() {
+        MemoryIndexStore store = new MemoryIndexStore();
+        FolderIndex index = new FolderIndex(store);
+        while (index.fileBytes() == 0) {
+            write(index);
+        }
+        index.close();
+        byte[] key = {'n'};
+        store.write(List.of(new IndexStore.Write(
+                key, ByteBuffer.allocate(Long.BYTES).putLong(index.entries()).array())));
+
+        FolderIndex reopened = new FolderIndex(store);
+
+        assertThat(reopened.fileBytes()).isEqualTo(index.fileBytes());
+        assertThat(reopened.entries()).isEqualTo(index.entries());
+        assertThat(store.get(key))
+                .as("totals that would be outdated after a kill")
+                .isNull();
+    }
+
+    private static long recordedBytes(FolderIndex index) {
+        long[] bytes = {0};
+        index.forEach(record -> bytes[0] += record.content() instanceof Content.File file ? file.sizeBytes() : 0);
+        return bytes[0];
     }
 
     @Test
