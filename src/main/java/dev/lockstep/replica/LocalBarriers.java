@@ -121,7 +121,8 @@ final class LocalBarriers implements TurnTaker {
                 barrier.differing = files.changed(barrier.subtree);
             }
             if (barrier.differing != null) {
-                barrier.differing.removeIf(this::needsNoWait);
+                barrier.differing.removeIf(
+                        file -> needsNoWait(file) || scans.changing().isPassable(file, barrier.sequence));
             }
             return barrier.differing != null && barrier.differing.isEmpty() && barrier.passed.complete(null);
         });
@@ -182,7 +183,9 @@ final class LocalBarriers implements TurnTaker {
 
     private Stream<Problem> obstacles(Subtree subtree) {
         return Stream.concat(
-                in(subtree, scans.unreadable().some(Integer.MAX_VALUE)),
+                Stream.concat(
+                        in(subtree, scans.unreadable().some(Integer.MAX_VALUE)),
+                        in(subtree, scans.changing().all())),
                 paths(observation.differing().stream().filter(this::isHalted), subtree)
                         .map(path -> new Problem(path, "deletions are halted")));
     }

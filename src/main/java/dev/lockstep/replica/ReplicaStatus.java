@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unplaceable     entries that could not be placed
 /// @param noRoom          files that are not committed because they do not fit on a majority
 /// @param unreadable      paths that could not be read
+/// @param changing        files that change faster than they can be read
 /// @param unsupported     paths that are never replicated
 /// @param ownersUnset     users and groups that this node could not set, for people; empty if there are none
 /// @param deletionsHalted why no deletion is proposed, null if they are
@@ -33,6 +34,7 @@ public record ReplicaStatus(
         List<Problem> unplaceable,
         List<Problem> noRoom,
         List<Problem> unreadable,
+        List<Problem> changing,
         List<Problem> unsupported,
         String ownersUnset,
         @Nullable String deletionsHalted,
@@ -44,6 +46,7 @@ public record ReplicaStatus(
         unplaceable = List.copyOf(unplaceable);
         noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);
+        changing = List.copyOf(changing);
         unsupported = List.copyOf(unsupported);
     }
 

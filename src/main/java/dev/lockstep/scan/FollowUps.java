@@ -17,13 +17,19 @@ final class FollowUps {
     private final GrowingFiles growing;
     private final MissingFiles missing;
     private final Listings listings;
+    private final ChangingFiles changing;
 
-    FollowUps(FolderRoot root, DirtyPaths dirty, GrowingFiles growing, MissingFiles missing, Listings listings) {
-        this.root = root;
+    FollowUps(ObservedFolder folder, DirtyPaths dirty, GrowingFiles growing, MissingFiles missing, Listings listings) {
+        this.root = folder.root();
+        this.changing = new ChangingFiles(folder);
         this.dirty = dirty;
         this.growing = growing;
         this.missing = missing;
         this.listings = listings;
+    }
+
+    ChangingFiles changing() {
+        return changing;
     }
 
     /// @param large the read that preceded the comparison, if the file is large
