@@ -35,11 +35,13 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    public void replaceAll(Source source) throws IOException {
+    public Runnable prepareReplacement(Source source) throws IOException {
         NavigableMap<Bytes, Bytes> replacement = new TreeMap<>();
         source.each(replacement::put);
-        map = replacement;
-        isShared = false;
+        return () -> {
+            map = replacement;
+            isShared = false;
+        };
     }
 
     @Override

@@ -78,7 +78,15 @@ public interface OrderedStore extends AutoCloseable {
     /// Replaces all records by those of `source`, durably.
     ///
     /// @throws IOException if the source or the disk fails; the store is then unchanged
-    void replaceAll(Source source) throws IOException;
+    default void replaceAll(Source source) throws IOException {
+        prepareReplacement(source).run();
+    }
+
+    /// Like [#replaceAll], in two steps, of which only the first is slow. Readers see the previous records until the
+    /// second one. Nothing may be committed in between.
+    ///
+    /// @return the second step, which the caller must run
+    Runnable prepareReplacement(Source source) throws IOException;
 
     /// Makes all earlier commits durable. Any thread, at any time.
     void flush() throws IOException;

@@ -29,6 +29,17 @@ record SnapshotFile(Path file, Summary summary) {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int END = 0;
 
+    /// The usual size of an entry's records, and of one record of the history or the journal.
+    private static final int ENTRY_BYTES = 250;
+
+    private static final int RECORD_BYTES = 100;
+
+    /// For short names.
+    static long estimatedBytes(Summary summary) {
+        return ENTRY_BYTES * summary.entries()
+                + RECORD_BYTES * (summary.history() + summary.journal().lines());
+    }
+
     static void write(Path file, OrderedStore.Records records) throws IOException {
         try (var digesting = new DigestOutputStream(Files.newOutputStream(file), Digest.digester());
                 var out = new DataOutputStream(new BufferedOutputStream(digesting, BUFFER_BYTES))) {

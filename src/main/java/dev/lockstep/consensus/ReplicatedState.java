@@ -28,6 +28,11 @@ public interface ReplicatedState {
     /// Pins the state at [#appliedIndex()] without copying it.
     Pin pin();
 
+    /// Roughly the size of a snapshot of the current state. Called on any thread.
+    default long estimatedSnapshotBytes() {
+        return 0;
+    }
+
     /// Verifies the snapshot in `file` and replaces the whole state by it.
     ///
     /// @throws IOException if the file is damaged; the state is then unchanged

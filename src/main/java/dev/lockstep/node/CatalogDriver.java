@@ -111,6 +111,11 @@ public final class CatalogDriver implements ReplicatedState {
     }
 
     @Override
+    public long estimatedSnapshotBytes() {
+        return catalog.estimatedSnapshotBytes();
+    }
+
+    @Override
     public void install(Path file, long logIndex) throws IOException {
         catalog.install(file, logIndex);
         passed.accept(logIndex);

@@ -1,7 +1,9 @@
 package dev.lockstep.consensus;
 
 import dev.lockstep.model.Bytes;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ public final class TapeState implements ReplicatedState {
     private int repeated;
     private int installed;
     private volatile boolean isInstalling;
+    private volatile int paddingBytes;
 
     /// The state as a crash may leave it: what came after `logIndex` is gone.
     public synchronized TapeState upTo(long logIndex) {
@@ -105,6 +108,9 @@ public final class TapeState implements ReplicatedState {
             @Override
             public void writeTo(Path file) throws IOException {
                 Files.write(file, lines);
+                try (RandomAccessFile padded = new RandomAccessFile(file.toFile(), "rw")) {
+                    padded.setLength(padded.length() + paddingBytes);
+                }
             }
 
             @Override
@@ -114,7 +120,7 @@ public final class TapeState implements ReplicatedState {
 
     @Override
     public void install(Path file, long logIndex) throws IOException {
-        List<String> lines = Files.readAllLines(file);
+        List<String> lines = linesBeforePadding(file);
         isInstalling = true;
         try {
             installsMay().await();
@@ -124,6 +130,21 @@ public final class TapeState implements ReplicatedState {
         }
         isInstalling = false;
         install(lines, logIndex);
+    }
+
+    private static List<String> linesBeforePadding(Path file) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (BufferedReader in = Files.newBufferedReader(file)) {
+            for (int first = in.read(); first > 0; first = in.read()) {
+                lines.add((char) first + in.readLine());
+            }
+        }
+        return lines;
+    }
+
+    /// Appends that many zeros to each snapshot from now on.
+    public void padSnapshots(int bytes) {
+        paddingBytes = bytes;
     }
 
     private synchronized CountDownLatch installsMay() {

@@ -51,9 +51,12 @@ final class SimulatedCatalogStore implements OrderedStore {
     }
 
     @Override
-    public void replaceAll(Source source) throws IOException {
-        store.replaceAll(source);
-        journal.commit();
+    public Runnable prepareReplacement(Source source) throws IOException {
+        Runnable replacement = store.prepareReplacement(source);
+        return () -> {
+            replacement.run();
+            journal.commit();
+        };
     }
 
     @Override

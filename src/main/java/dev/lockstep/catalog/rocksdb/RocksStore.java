@@ -59,7 +59,7 @@ public final class RocksStore implements OrderedStore {
     }
 
     @Override
-    public void replaceAll(Source source) throws IOException {
+    public Runnable prepareReplacement(Source source) throws IOException {
         Path next = generations.prepareNext();
         Generation replacement = Generation.create(next);
         boolean isReady = false;
@@ -75,9 +75,11 @@ public final class RocksStore implements OrderedStore {
                 replacement.retire();
             }
         }
-        Generation replaced = generation;
-        generation = replacement;
-        replaced.retire();
+        return () -> {
+            Generation replaced = generation;
+            generation = replacement;
+            replaced.retire();
+        };
     }
 
     private static void load(Source source, Generation into) throws IOException {
@@ -85,11 +87,11 @@ public final class RocksStore implements OrderedStore {
         source.each((key, value) -> {
             batch[0].put(key, value);
             if (batch[0].writes().size() >= LOAD_BATCH_RECORDS) {
-                into.write(batch[0].writes());
+                into.load(batch[0].writes());
                 batch[0] = new Batch();
             }
         });
-        into.write(batch[0].writes());
+        into.load(batch[0].writes());
     }
 
     @Override

@@ -39,6 +39,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage storage = new SnapshotStorage();
     private final SnapshotWriter snapshots;
     private final SnapshotPace pace;
+    private final Compaction compaction;
     private volatile @Nullable ReplayedSegments replayed;
     private final MembersFile members;
     private final SnapshotLoading loading = new SnapshotLoading();
@@ -81,8 +82,9 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotPace pace) {
+    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotPace pace, Compaction compaction) {
         this.pace = pace;
+        this.compaction = compaction;
         this.state = state;
         this.members = members;
         this.snapshots = new SnapshotWriter(state, storage);
@@ -90,6 +92,17 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     boolean isReadable(Bytes command) {
         return state.isReadable(command);
+    }
+
+    /// The index of the latest snapshot; negative without one. Any thread.
+    long snapshotIndex() {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
+    }
+
+    /// See [SnapshotPace#requestIfCheaper]. The snapshot is begun after the next entry. Any thread.
+    boolean requestSnapshotIfCheaper() {
+        return pace.requestIfCheaper(state.estimatedSnapshotBytes());
     }
 
     /// From now on the node fails if the log stops. Before that, the caller that starts the log handles it.
@@ -125,6 +138,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         super.initialize(server, group, raftStorage);
         getLifeCycle().startAndTransition(() -> {
             storage.init(raftStorage);
+            ReceivedParts.removeAllBut(raftStorage, "");
             snapshots.removeUnfinished(
                     raftStorage.getStorageDir().getStateMachineDir().toPath());
             load(storage.getLatestSnapshot());
@@ -180,6 +194,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
         newest = snapshot;
         pace.begun(snapshot.getIndex());
+        pace.finished();
+        compaction.loaded();
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
@@ -198,6 +214,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         int sizeBytes = entry.getStateMachineLogEntry().getLogData().size();
         pace.applied(sizeBytes);
+        compaction.applied(entry.getIndex(), sizeBytes);
         ReplayedSegments segments = replayed;
         if (segments != null) {
             segments.applied(entry.getIndex(), sizeBytes);
@@ -247,8 +264,7 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     /// Called after each entry. Starts a snapshot when one is due.
     ///
-    /// @return once a snapshot is finished, the index of the previous one. Ratis compacts the log up to that
-    ///     index, so that a node that was away for a moment can still catch up by log
+    /// @return the index up to which Ratis compacts the log, see [Compaction]; negative for none
     @Override
     public long takeSnapshot() {
         TermIndex applied = getLastAppliedTermIndex();
@@ -257,7 +273,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             if (pace.isDue(applied.getIndex(), newest)) {
                 orFail(() -> begin(applied));
             }
-            return RaftLog.INVALID_LOG_INDEX;
+            return compaction.take();
         }
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && finished.getIndex() < latest.getIndex()) {
@@ -268,12 +284,15 @@ final class CatalogStateMachine extends BaseStateMachine {
         isOneTooMany = true;
         long before = newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex();
         newest = finished;
-        return before;
+        pace.finished();
+        compaction.finished(before, finished.getFile().getFileSize());
+        return compaction.take();
     }
 
     private void begin(TermIndex applied) {
         if (snapshots.begin(applied)) {
             pace.begun(applied.getIndex());
+            compaction.begun(applied.getIndex());
         }
     }
 

@@ -33,6 +33,8 @@ final class EntrySender extends GrpcLogAppender {
     private final PeerLine line;
     private final UnconfirmedEntries unconfirmed;
     private final SenderDeadlines deadlines;
+    private final SnapshotCatchUp catchUp;
+    private boolean lacksSnapshot;
     private volatile long sentCommitIndex = -1;
     private long entriesSentNanos = System.nanoTime();
 
@@ -41,6 +43,7 @@ final class EntrySender extends GrpcLogAppender {
         this.line = line;
         this.unconfirmed = new UnconfirmedEntries(line.entries());
         this.deadlines = new SenderDeadlines(this, line);
+        this.catchUp = new SnapshotCatchUp(this, line);
         this.term = server.getInfo().getCurrentTerm();
     }
 
@@ -63,18 +66,21 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
+    /// Ratis calls this before each request. It gets no snapshot to send, because [SnapshotCatchUp] does that.
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
-        SnapshotInfo snapshot = super.shouldInstallSnapshot();
-        if (snapshot != null) {
-            deadlines.allowSnapshot();
-        }
-        return snapshot;
+        lacksSnapshot = !catchUp.sendIfNeeded();
+        return null;
+    }
+
+    /// See [SnapshotCatchUp#neededIndex].
+    long neededIndex() {
+        return catchUp.neededIndex();
     }
 
     @Override
     public long getWaitTimeMs() {
-        return isWindowFull() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+        return lacksSnapshot || isWindowFull() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
     }
 
     private boolean isWindowFull() {
@@ -109,7 +115,7 @@ final class EntrySender extends GrpcLogAppender {
         if (!hasPendingDataRequests()) {
             unconfirmed.clear();
         }
-        boolean mustWait = areTooMany || isWindowFull();
+        boolean mustWait = areTooMany || lacksSnapshot || isWindowFull();
         boolean hasEntries = hasAppendEntries();
         boolean isNeeded = hasEntries
                 ? !mustWait || getHeartbeatWaitTimeMs() <= 0

@@ -35,6 +35,11 @@ final class EntrySenders {
         return senders.stream();
     }
 
+    /// The first entry that a follower needs to catch up after a snapshot; [Long#MAX_VALUE] if none does.
+    long neededIndex() {
+        return senders.stream().mapToLong(EntrySender::neededIndex).min().orElse(Long.MAX_VALUE);
+    }
+
     /// @return empty if this node does not lead, or does not send to that member
     Optional<EntrySender> running(RaftPeerId follower) {
         return senders.stream()

@@ -189,7 +189,10 @@ public final class RatisConsensus implements Consensus {
                 vote.term(), Math.max(kept.lastIndex(), state.appliedIndex()), state.appliedIndex());
         boolean isOlder = confirmed.isLogOlder(kept.known(), () -> end).join();
         CatalogStateMachine machine = new CatalogStateMachine(
-                state, kept, new SnapshotPace(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN));
+                state,
+                kept,
+                new SnapshotPace(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN),
+                new Compaction(RatisConfig.SNAPSHOT_BYTES_MIN, senders::neededIndex));
         RaftProperties properties = RatisSettings.of(config, port.address());
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftMembers.peerId(config.self()))

@@ -14,7 +14,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /// The settings of Ratis, with reasons.
 final class RatisSettings {
-    static final int SNAPSHOT_PART_BYTES = 256 << 10;
 
     private RatisSettings() {}
 
@@ -96,11 +95,9 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // By default a part is larger than a message may be, which ends the leader. Eight parts are under way at
-        // once. While none is answered, the leader sends nothing else to that node for eight times the request
-        // timeout.
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART_BYTES));
-        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(750));
+        // By default a part is larger than a message may be, which ends the leader.
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+                properties, SizeInBytes.valueOf(SnapshotSender.PART_BYTES));
         // Compacts the log even if a node is dead; that node gets a snapshot when it is back.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

@@ -13,7 +13,7 @@ final class SnapshotLoading {
     /// The updater loads an announced snapshot after the current entry, unless the file could not be moved into
     /// place.
     private static final long UNTAKEN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /// The leader gives up after 24 seconds and sends the snapshot again.
+    /// The leader gives up after 30 seconds and sends the snapshot again.
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_MILLIS = 100;
 

@@ -1,18 +1,29 @@
 package dev.lockstep.consensus.ratis;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the next snapshot is due. Entries since the last snapshot stay on the disk and are read at each
-/// start, but each snapshot writes the whole state. Owned by the applying thread.
+/// start, but each snapshot writes the whole state. Owned by the applying thread, except for
+/// [#requestIfCheaper].
 final class SnapshotPace {
     /// Bytes of log that justify writing one byte of a snapshot.
-    private static final int LOG_BYTES_FOR_ONE = 4;
+    private static final int LOG_BYTES_FOR_ONE = 2;
+
+    /// A newcomer replays a log that is shorter than this fraction of `bytesMin`.
+    private static final int REPLAYED_FRACTION = 16;
 
     private final long entriesMax;
     private final long bytesMin;
     private long begunIndex;
-    private long bytes;
+    private volatile boolean isRequested;
+
+    /// Of the log since the last snapshot that was begun.
+    private final AtomicLong bytes = new AtomicLong();
+
+    /// Of the log between the last snapshot that was finished and the last one that was begun.
+    private final AtomicLong unfinishedBytes = new AtomicLong();
 
     /// @param entriesMax due after that many entries, however small
     /// @param bytesMin   not due before that many bytes of log, unless `entriesMax` is reached
@@ -22,19 +33,40 @@ final class SnapshotPace {
     }
 
     void applied(int sizeBytes) {
-        bytes += sizeBytes;
+        bytes.addAndGet(sizeBytes);
+    }
+
+    /// Makes a snapshot due if a newcomer would catch up faster by it than by the log since the last one. Replaying
+    /// a byte of log costs several times as much as writing and loading a byte of a snapshot. Any thread.
+    ///
+    /// @param snapshotBytes the estimated size of a new snapshot
+    /// @return whether the newcomer should wait for the next snapshot, which may have been begun already
+    boolean requestIfCheaper(long snapshotBytes) {
+        long replayedBytesMax = Math.max(bytesMin / REPLAYED_FRACTION, snapshotBytes / 2);
+        long newBytes = bytes.get();
+        isRequested = newBytes > replayedBytesMax;
+        return newBytes + unfinishedBytes.get() > replayedBytesMax;
     }
 
     /// @param last the newest snapshot, null without one
     boolean isDue(long appliedIndex, @Nullable SingleFileSnapshotInfo last) {
         long lastBytes = last == null ? 0 : last.getFile().getFileSize();
-        return appliedIndex - begunIndex >= entriesMax || bytes >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
+        return (isRequested && bytes.get() > bytesMin / REPLAYED_FRACTION)
+                || appliedIndex - begunIndex >= entriesMax
+                || bytes.get() >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
     }
 
     /// Called when a snapshot at that index was loaded or is being written. If writing fails, for example on a
     /// full disk, the next snapshot is due after the same amount of log.
     void begun(long logIndex) {
         begunIndex = logIndex;
-        bytes = 0;
+        unfinishedBytes.addAndGet(bytes.get());
+        bytes.set(0);
+        isRequested = false;
+    }
+
+    /// Called when the snapshot that was begun last is in use.
+    void finished() {
+        unfinishedBytes.set(0);
     }
 }

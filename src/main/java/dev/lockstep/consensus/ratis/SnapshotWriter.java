@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 
 /// Writes snapshots of the catalog while the log runs, one at a time. They hold no contents.
 ///
-/// 1. One is due after 20,000 entries, or after 64 MiB of log and four times the last one's size ([SnapshotPace]).
+/// 1. One is due after 20,000 entries, or after 64 MiB of log and twice the last one's size ([SnapshotPace]).
 /// 2. The state is pinned at once and written on another thread. The snapshot counts only once a sync point has made
 ///    the effects of all commits up to its index durable outside of the log.
-/// 3. [CatalogStateMachine] then has the log compacted up to the previous snapshot, even if a member is away.
+/// 3. [Compaction] then has the log compacted at least up to the previous snapshot, even if a member is away.
 ///
-/// A member that is further behind catches up by installing the leader's snapshot. `Rescans` then compares its index
-/// with the new catalog, and `Fetches` gets the contents that its folder lacks.
+/// A member that is further behind catches up by installing the leader's snapshot ([SnapshotCatchUp]). `Rescans`
+/// then compares its index with the new catalog, and `Fetches` gets the contents that its folder lacks.
 final class SnapshotWriter {
     private static final String UNFINISHED = ".unfinished";
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
@@ -72,7 +72,7 @@ final class SnapshotWriter {
     /// @return whether a snapshot was started
     synchronized boolean begin(TermIndex applied) {
         // After a restart, the state is ahead until its commits have been applied again.
-        if (writing != null || isClosed || state.appliedIndex() > applied.getIndex()) {
+        if (writing != null || finished != null || isClosed || state.appliedIndex() > applied.getIndex()) {
             return false;
         }
         ReplicatedState.Pin pin = state.pin();

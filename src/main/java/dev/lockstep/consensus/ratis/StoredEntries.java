@@ -12,6 +12,9 @@ import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -65,6 +68,7 @@ final class StoredEntries {
                     case "appendEntriesAsync" ->
                         entries.append(CompressedEntries.expand((AppendEntriesRequestProto) arguments[0], server));
                     case "requestVote" -> entries.vote((RequestVoteRequestProto) arguments[0]);
+                    case "installSnapshot" -> entries.receive((InstallSnapshotRequestProto) arguments[0]);
                     default -> entries.call(method, arguments);
                 });
     }
@@ -75,6 +79,16 @@ final class StoredEntries {
         } catch (InvocationTargetException failed) {
             throw failed.getTargetException();
         }
+    }
+
+    private InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
+        InstallSnapshotReplyProto reply = server.installSnapshot(part);
+        if (part.getSnapshotChunk().getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            ReceivedParts.removeAllBut(
+                    division(part.getServerRequest()).getRaftStorage(),
+                    part.getSnapshotChunk().getRequestId());
+        }
+        return reply;
     }
 
     /// Ratis moves the file with the vote into place; only syncing the directory makes that durable.

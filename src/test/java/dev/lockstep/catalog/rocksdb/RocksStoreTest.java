@@ -173,4 +173,18 @@ final class RocksStoreTest {
                 })
                 .hasMessageContaining(directory.toString());
     }
+
+    @Test
+    void previousRecordsAreReadableWhileTheirReplacementIsPrepared() throws IOException {
+        Bytes key = Bytes.utf8("key");
+        try (RocksStore store = RocksStore.open(directory)) {
+            store.commit(new OrderedStore.Batch().put(key, Bytes.utf8("old")));
+
+            Runnable replacement = store.prepareReplacement(sink -> sink.put(key, Bytes.utf8("new")));
+            assertThat(store.records().get(key)).isEqualTo(Bytes.utf8("old"));
+
+            replacement.run();
+            assertThat(store.records().get(key)).isEqualTo(Bytes.utf8("new"));
+        }
+    }
 }

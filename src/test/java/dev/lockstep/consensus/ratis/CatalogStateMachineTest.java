@@ -50,7 +50,8 @@ final class CatalogStateMachineTest {
                 .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
                 .build();
         storage.initialize();
-        machine = new CatalogStateMachine(state, new MembersFile(directory), pace);
+        machine = new CatalogStateMachine(
+                state, new MembersFile(directory), pace, new Compaction(BYTES_MIN, () -> Long.MAX_VALUE));
         machine.initialize(named(), RaftGroupId.randomId(), storage);
     }
 
