@@ -667,7 +667,7 @@ paths:
       security: [{}]
       responses:
         '200':
-          description: 'The node has caught up and sees a majority, or is the survivor of two servers'
+          description: 'The folder has the files that were committed when the node started and the node sees a majority, or it is the survivor of two servers'
           content: {text/plain: {}}
         '503':
           description: Not ready
@@ -1492,6 +1492,13 @@ components:
         unsettled: {type: array, items: {type: string}, description: A guest only learns whether it is empty}
         absent: {type: array, items: {type: string}, description: Servers that do not answer}
         unplaced: {type: array, items: {$ref: '#/components/schemas/Unplaced'}, description: Files that a server cannot write. Nobody waits for them}
+        joining: {type: array, items: {type: string}, description: 'With `all` or `up`: servers that are still joining. Nobody waits for them, and their folders may lack any file'}
+        changing: {type: array, items: {$ref: '#/components/schemas/ChangingFile'}, description: 'Files of this folder that change faster than they can be read. They are not committed, even if `done` is true'}
+    ChangingFile:
+      type: object
+      properties:
+        path: {type: string, x-hidden-from-guests: true}
+        reason: {type: string}
     Unplaced:
       type: object
       properties:
@@ -1629,6 +1636,7 @@ components:
         unplaceable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
         noRoom: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that do not fit on a majority}
         unreadable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
+        changing: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that change faster than they can be read}
         unsupported: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
         ownersUnset: {type: string, x-hidden-from-guests: true, description: Users and groups that cannot be set here}
         places: {type: array, items: {$ref: '#/components/schemas/Place'}, x-hidden-from-guests: true}
@@ -1645,6 +1653,15 @@ components:
         missing: {type: integer, description: Entries because of which deletions are halted}
         hasQuorum: {type: boolean}
         inSync: {type: boolean, description: 'Folder and catalog agree at `placedIndex`'}
+        catchingUp:
+          type: [object, 'null']
+          description: Null once the folder has the files that were committed when the node started
+          properties:
+            files: {type: integer, description: 'Files, directories and links in the folder'}
+            filesTotal: {type: integer, description: Grows while the node reads the log}
+            bytes: {type: integer}
+            bytesTotal: {type: integer}
+            secondsLeft: {type: [integer, 'null'], description: Estimated from the last 30 seconds}
         folder: {type: string}
         diskBytes: {type: integer, description: '-1 if unknown'}
         freeBytes: {type: integer, description: '-1 if unknown'}

@@ -36,16 +36,26 @@
     name: lockstep
   register: lockstep_service
 
+- name: Count a starting node as running
+  ansible.builtin.set_fact:
+    lockstep_runs: "{{ lockstep_service.status.ActiveState == 'active' or lockstep_service.status.SubState == 'start' }}"
+
+# A node that is catching up is still starting. This waits without a time limit, and restarts nothing.
+- name: Wait until a starting node has caught up
+  ansible.builtin.command: systemctl start lockstep
+  changed_when: false
+  when: lockstep_version is changed and lockstep_service.status.SubState == 'start'
+
 - name: Install it where no node runs
   ansible.builtin.apt:
     deb: /var/cache/lockstep.deb
-  when: lockstep_version is changed and lockstep_service.status.ActiveState != 'active'
+  when: lockstep_version is changed and not lockstep_runs | bool
 
 # Each item is included for one server, and Ansible runs the includes in turn.
 - name: Upgrade the others, one after the other
   ansible.builtin.include_tasks: upgrade.yaml
   loop: "{{ [inventory_hostname] }}"
-  when: lockstep_version is changed and lockstep_service.status.ActiveState == 'active'
+  when: lockstep_version is changed and lockstep_runs | bool
 
 - name: Make the directory of the secret
   ansible.builtin.file:

@@ -44,7 +44,7 @@ final class Routes {
             conflicts{copy copyRevision copyNode copyTime copyBytes file fileRevision fileNode fileTime fileBytes}""";
     private static final String IGNORED = "path ignored line rule replicated generated problems";
     private static final String TRACE = "stages{node stage ended tookMillis}";
-    private static final String SYNCED = "done index absent unsettled{} unplaced{node}";
+    private static final String SYNCED = "done index absent joining unsettled{} unplaced{node} changing{reason}";
     private static final String GATHERED = "done index absent older unsettled{}";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
@@ -53,7 +53,7 @@ final class Routes {
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
-            builds{node version commit} noLeases""";
+            builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """
             node version commit now folder entries bytes conflicts tooFewHolders committed
             transfers{bytes from to{node bytes bytesPerSecond secondsLeft}}

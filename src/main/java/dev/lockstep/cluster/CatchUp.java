@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /// Finds out when this node has every entry that the cluster had committed when it started. Until then the node
-/// reports neither ready nor in sync.
+/// is not in sync. It is ready only when the files of these entries are in its folder, too.
 public final class CatchUp {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(20);

@@ -28,6 +28,7 @@ public final class CatalogDriver implements ReplicatedState {
     private final CompletableFuture<FolderReplica> replica = new CompletableFuture<>();
     private final Consumer<Throwable> failed;
     private volatile Consumer<Applied> listener = _ -> {};
+    private volatile long installedIndex;
 
     /// @param syncedIndex the last sync point of earlier runs, see [dev.lockstep.replica.PreviousRun]
     /// @param passed      receives each log index once it is in the catalog, on the applying thread
@@ -48,6 +49,11 @@ public final class CatalogDriver implements ReplicatedState {
     /// @param theListener receives each applied commit, on the applying thread; must return at once
     public void listens(Consumer<Applied> theListener) {
         listener = theListener;
+    }
+
+    /// The log index of the last snapshot whose installation has begun in this run; 0 if there is none.
+    long installedIndex() {
+        return installedIndex;
     }
 
     @Override
@@ -117,6 +123,7 @@ public final class CatalogDriver implements ReplicatedState {
 
     @Override
     public void install(Path file, long logIndex) throws IOException {
+        installedIndex = logIndex;
         catalog.install(file, logIndex);
         passed.accept(logIndex);
         var _ = replica.thenAccept(running -> running.installed(logIndex));

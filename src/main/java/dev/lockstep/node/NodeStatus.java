@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pending         number of changes in this folder that are not committed yet
 /// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
 /// @param noRoom          files that are not committed because they do not fit on a majority
+/// @param changing        files that are not committed because they change faster than they can be read
 /// @param ownersUnset     users and groups that should own entries but cannot be set, in one line; else empty
 /// @param places          of this folder on this server
 /// @param loosePlaces     those that are not replicated
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param receiving       large or slow contents that this node is receiving
 /// @param inSync          whether folder, folder index and catalog agree at `placedIndex` and no change is being
 ///     processed
+/// @param catchingUp      null once the folder has the files that were committed when the node started
 /// @param selfCheck       results of the checks that the node makes by itself
 public record NodeStatus(
         String node,
@@ -56,6 +58,7 @@ public record NodeStatus(
         List<PathProblem> unplaceable,
         List<PathProblem> noRoom,
         List<PathProblem> unreadable,
+        List<PathProblem> changing,
         List<PathProblem> unsupported,
         String ownersUnset,
         List<OwnPlace> places,
@@ -72,6 +75,7 @@ public record NodeStatus(
         long missing,
         boolean hasQuorum,
         boolean inSync,
+        @Nullable CatchUpStatus catchingUp,
         String folder,
         long diskBytes,
         long freeBytes,
@@ -87,6 +91,7 @@ public record NodeStatus(
         unplaceable = List.copyOf(unplaceable);
         noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);
+        changing = List.copyOf(changing);
         unsupported = List.copyOf(unsupported);
         places = List.copyOf(places);
         loosePlaces = List.copyOf(loosePlaces);

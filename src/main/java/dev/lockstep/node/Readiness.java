@@ -20,7 +20,7 @@ final class Readiness {
         this.agreedNanos = startedNanos - ELECTION_NANOS;
     }
 
-    /// @param hasCaughtUp since its start
+    /// @param hasCaughtUp see [FolderCatchUp]
     /// @param isOneOfTwo  voters: then nothing can be agreed without this server, so it misses no commit
     boolean isReady(boolean hasCaughtUp, boolean hasLeader, boolean isOneOfTwo) {
         long nowNanos = clock.getAsLong();

@@ -69,6 +69,9 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
 
     private static MemberCondition working(MemberFacts member, ClusterFacts cluster, long behind) {
         Wire.NodeReport report = member.report();
+        if (member.isCatchingUp()) {
+            return new MemberCondition(Severity.BUSY, "catching up", new CatchUpText(member.progress()).line());
+        }
         if (member.isFindingMore()) {
             return new MemberCondition(
                     Severity.BUSY,
@@ -97,6 +100,9 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
         if (!member.votes() && !cluster.isReader(member)) {
             return new MemberCondition(Severity.BUSY, "joining", null);
         }
+        if (member.hasChangingFiles()) {
+            return new MemberCondition(Severity.BUSY, "at work", changing(report.getChanging()));
+        }
         if (member.isInStep(cluster.committed())) {
             return new MemberCondition(
                     Severity.OK,
@@ -107,6 +113,11 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
         }
         long left = Math.max(behind, member.left());
         return new MemberCondition(Severity.OK, "at work", left == 0 ? null : Words.count(left, "change") + " left");
+    }
+
+    static String changing(long files) {
+        return Words.count(files, "file") + (files == 1 ? " changes faster than it" : " change faster than they")
+                + " can be read";
     }
 
     static String entries(long count) {

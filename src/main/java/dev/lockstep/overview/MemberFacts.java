@@ -2,6 +2,7 @@ package dev.lockstep.overview;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.lockstep.model.Address;
+import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.wire.Wire;
 import java.util.List;
@@ -112,6 +113,31 @@ record MemberFacts(
         boolean isExplained = isFull() || isRefused() || isHalted();
         long lag = Math.max(behind(committed), report.getToPlace());
         return isAnswering && !isExplained && lag > (busyMillis > LASTS_MILLIS ? LAG_MIN : LAG_MANY);
+    }
+
+    /// Whether the folder still lacks files from before the node's start, for no reason that needs attention.
+    boolean isCatchingUp() {
+        return isAnswering
+                && report.getHasQuorum()
+                && !isFull()
+                && !isRefused()
+                && !isHalted()
+                && progress().isIncomplete();
+    }
+
+    /// All zero if the node is not catching up, or runs an older build.
+    CatchUpStatus progress() {
+        Wire.NodeReport.CatchingUp one = report.getCatchingUp();
+        return new CatchUpStatus(
+                one.getFiles(),
+                one.getFilesTotal(),
+                one.getBytes(),
+                one.getBytesTotal(),
+                one.getSecondsLeft() < 0 ? null : Long.valueOf(one.getSecondsLeft()));
+    }
+
+    boolean hasChangingFiles() {
+        return isAnswering && report.getHasQuorum() && report.getChanging() > 0;
     }
 
     /// Whether the folder has every commit and no other changes.

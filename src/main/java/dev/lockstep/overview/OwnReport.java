@@ -4,6 +4,7 @@ import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Build;
 import dev.lockstep.model.Digest;
+import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.node.OwnPlace;
 import dev.lockstep.verify.PathProblem;
@@ -11,6 +12,7 @@ import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A node's report about itself to the other members.
 final class OwnReport {
@@ -60,10 +62,12 @@ final class OwnReport {
                         status.noRoom().isEmpty()
                                 ? ""
                                 : status.noRoom().getFirst().reason())
+                .setChanging(status.changing().size())
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
                 .addAllFailingHooks(failingHooks);
+        Optional.ofNullable(status.catchingUp()).map(OwnReport::encode).ifPresent(report::setCatchingUp);
         for (OwnPlace place : status.places()) {
             report.addPlaces(Wire.NodeReport.Place.newBuilder()
                     .setDirectory(place.directory())
@@ -86,5 +90,15 @@ final class OwnReport {
             }
         }
         return report.build();
+    }
+
+    private static Wire.NodeReport.CatchingUp encode(CatchUpStatus progress) {
+        return Wire.NodeReport.CatchingUp.newBuilder()
+                .setFiles(progress.files())
+                .setFilesTotal(progress.filesTotal())
+                .setBytes(progress.bytes())
+                .setBytesTotal(progress.bytesTotal())
+                .setSecondsLeft(Objects.requireNonNullElse(progress.secondsLeft(), -1L))
+                .build();
     }
 }

@@ -84,6 +84,7 @@ public record Verdict(
         facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
         facts.those(facts::isStalled).forEach(member -> found.add(stalled(member, facts)));
         working(facts, found);
+        facts.those(MemberFacts::hasChangingFiles).forEach(member -> found.add(changing(member)));
         found.add(calm(facts));
         // The sort is stable: among equally urgent findings the first one wins.
         found.sort(Comparator.comparing((Finding draft) -> draft.tone).reversed());
@@ -311,6 +312,8 @@ public record Verdict(
                     Severity.BUSY,
                     "The nodes are choosing a leader. Nothing to do.",
                     "Changes wait for a moment and go on by themselves."));
+        } else if (!facts.those(MemberFacts::isCatchingUp).isEmpty()) {
+            found.add(catchingUp(facts.those(MemberFacts::isCatchingUp)));
         } else if (!facts.those(MemberFacts::isFindingMore).isEmpty()) {
             found.add(findingMore(facts));
         } else if (facts.left() >= BURST_MIN) {
@@ -321,6 +324,34 @@ public record Verdict(
                 found.add(behind(behind, facts));
             }
         }
+    }
+
+    private static Finding catchingUp(List<MemberFacts> members) {
+        MemberFacts last = members.stream()
+                .min(Comparator.comparingLong(member -> member.progress().files()))
+                .orElseThrow();
+        boolean isOne = members.size() == 1;
+        Finding draft = new Finding(
+                "behind",
+                Severity.BUSY,
+                Words.list(names(members)) + (isOne ? " is" : " are") + " catching up. Nothing to do.",
+                (isOne ? "It" : last.node()) + " has " + new CatchUpText(last.progress()).line() + ".");
+        draft.node = isOne ? last.node() : null;
+        draft.done = last.progress().files();
+        draft.total = last.progress().filesTotal();
+        return draft;
+    }
+
+    private static Finding changing(MemberFacts member) {
+        Finding draft = new Finding(
+                "behind",
+                Severity.BUSY,
+                "On " + member.node() + ", "
+                        + MemberCondition.changing(member.report().getChanging()) + ".",
+                "Such a file is replicated when its program pauses or ends. Other files are not delayed. lockstep status on "
+                        + member.node() + " has the names.");
+        draft.node = member.node();
+        return draft;
     }
 
     private static Finding findingMore(ClusterFacts facts) {

@@ -2,8 +2,10 @@ package dev.lockstep.verify;
 
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.consensus.Consensus;
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// `lockstep sync`: waits until the changes made in this folder are committed, or placed on other nodes. Thread-safe.
 ///
@@ -30,8 +33,9 @@ import java.util.function.Predicate;
 ///    their changes decided. Files that are still open are read now.
 /// 2. A read index is taken from the leader; it includes these commits.
 /// 3. With a [Reach], each member waits until it has placed that index. One that is silent for 2 s is listed as
-///    absent and not waited for, except a server under `--all`.
+///    absent and not waited for, except a server under `--all`. A server that is joining is listed, and not asked.
 ///
+/// A file that changes faster than it can be read is listed, and the sync succeeds for the others.
 /// An unreadable file or halted deletions fail the sync. An entry that a member cannot place (no room, open for
 /// writing) fails `--all` at the timeout; `--up` lists it and succeeds. [Gathering] is the opposite direction.
 public final class Barrier {
@@ -86,14 +90,15 @@ public final class Barrier {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             Futures.await(watcher.drain(), left(deadline));
-            Futures.await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
+            await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
             long logIndex = readIndex(deadline);
             List<String> unsettled = new ArrayList<>();
-            ReplicaStatus status = Futures.await(replica.status(), left(deadline));
+            ReplicaStatus status = await(replica.status(), left(deadline));
             status.unreadable().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
             if (status.deletionsHalted() != null) {
                 unsettled.add("deletions: " + status.deletionsHalted());
             }
+            List<NodeId> asked = questions.addressees();
             Set<NodeId> absent = absent(reach);
             List<SyncReport.Unplaced> unplaced = new ArrayList<>();
             if (reach != Reach.NONE) {
@@ -107,7 +112,9 @@ public final class Barrier {
                     logIndex,
                     unsettled,
                     absent.stream().map(NodeId::value).toList(),
-                    unplaced);
+                    unplaced,
+                    reach == Reach.NONE ? List.of() : joining(self, consensus.members(), asked),
+                    PathProblem.of(status.changing()));
         } catch (IOException failure) {
             List<String> unsettled = new ArrayList<>(List.of(String.valueOf(failure.getMessage())));
             ReplicaStatus status = replica.status().join();
@@ -119,7 +126,29 @@ public final class Barrier {
             status.pendingPaths().stream()
                     .limit(status.pending() > status.pendingPaths().size() ? PATHS_OF_MANY : Long.MAX_VALUE)
                     .forEach(path -> unsettled.add("pending: " + path));
-            return new SyncReport(false, -1, unsettled, List.of(), List.of());
+            return new SyncReport(
+                    false, -1, unsettled, List.of(), List.of(), List.of(), PathProblem.of(status.changing()));
+        }
+    }
+
+    /// The other members with a folder that were not asked. A server that got its vote during the wait is among them.
+    static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
+        return members.all().stream()
+                .filter(member -> !members.witness().equals(Optional.of(member)))
+                .map(Member::node)
+                .filter(node -> !node.equals(self) && !asked.contains(node))
+                .map(NodeId::value)
+                .sorted()
+                .toList();
+    }
+
+    /// Waits for a request to the control loop, and cancels it if the wait ends first, so that the loop drops it.
+    private static <T extends @Nullable Object> T await(CompletableFuture<T> request, Duration timeout)
+            throws IOException, InterruptedException {
+        try {
+            return Futures.await(request, timeout);
+        } finally {
+            request.cancel(false);
         }
     }
 
@@ -156,12 +185,10 @@ public final class Barrier {
 
         private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
             try {
-                Futures.await(step, left(deadline));
+                await(step, left(deadline));
                 return true;
             } catch (IOException late) {
                 return false;
-            } finally {
-                step.cancel(false);
             }
         }
 
@@ -315,11 +342,11 @@ public final class Barrier {
     /// @param entries whose commits are waited for; empty for all
     public PlacedResult awaitPlaceable(long logIndex, Set<EntryId> entries, Duration timeout)
             throws InterruptedException {
-        CompletableFuture<List<Problem>> placed = replica.placed(logIndex, entries);
+
         try {
-            return new PlacedResult(Optional.empty(), Futures.await(placed, timeout));
+            return new PlacedResult(Optional.empty(), await(replica.placed(logIndex, entries), timeout));
         } catch (IOException late) {
-            placed.cancel(false);
+
             ReplicaStatus status = replica.status().join();
             return new PlacedResult(
                     status.placedIndex() >= logIndex ? Optional.empty() : Optional.of(late(status, logIndex)),

@@ -90,7 +90,13 @@ final class RecordJsonTest {
     @Test
     void answerForAGuestIsRead() {
         SyncReport whole = new SyncReport(
-                true, 7, List.of(), List.of("web3"), List.of(new SyncReport.Unplaced("web2", "a", "full")));
+                true,
+                7,
+                List.of(),
+                List.of("web3"),
+                List.of(new SyncReport.Unplaced("web2", "a", "full")),
+                List.of("web4"),
+                List.of());
         JsonNode shown = Fields.of("done unplaced{node}").shown(JSON.valueToTree(whole));
 
         assertThat(RecordJson.read(shown, SyncReport.class))
@@ -99,7 +105,9 @@ final class RecordJsonTest {
                         0,
                         List.of(),
                         List.of(),
-                        List.of(new SyncReport.Unplaced("web2", "", ClusterView.HIDDEN))));
+                        List.of(new SyncReport.Unplaced("web2", "", ClusterView.HIDDEN)),
+                        List.of(),
+                        List.of()));
     }
 
     @Test

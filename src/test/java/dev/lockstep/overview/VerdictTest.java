@@ -153,6 +153,11 @@ final class VerdictTest {
                             case INT -> Integer.valueOf(number);
                             case LONG -> Long.valueOf(number);
                             case BOOLEAN -> Boolean.valueOf(number > 0);
+                            case MESSAGE ->
+                                Wire.NodeReport.CatchingUp.newBuilder()
+                                        .setFilesTotal(number)
+                                        .setSecondsLeft(number - 1)
+                                        .build();
                             default -> number > 0 ? "text" : "";
                         });
             }
@@ -418,6 +423,37 @@ final class VerdictTest {
         assertThat(verdict().kind()).isEqualTo("stuck");
         assertThat(verdict().title()).isEqualTo("3 entries cannot be placed on build.");
         assertThat(verdict().text()).endsWith("The reason: rename x: not permitted.");
+    }
+
+    @Test
+    void joiningNodeShowsFilesBytesAndRemainingTime() {
+        well("web1", "web2");
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.setToPlace(28_800)
+                        .setPlacedIndex(0)
+                        .setCatchingUp(Wire.NodeReport.CatchingUp.newBuilder()
+                                .setFiles(1_200)
+                                .setFilesTotal(30_000)
+                                .setBytes(9_600_000)
+                                .setBytesTotal(240_000_000)
+                                .setSecondsLeft(48)));
+        String progress = "1 200 of 30 000 files, 9.6 MB of 240 MB, about 48 seconds left";
+
+        assertThat(verdict().title()).isEqualTo("web3 is catching up. Nothing to do.");
+        assertThat(verdict().text()).isEqualTo("It has " + progress + ".");
+        assertThat(verdict().done()).isEqualTo(1_200);
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.BUSY, "catching up", progress));
+    }
+
+    @Test
+    void fileThatKeepsChangingIsNotCalledOnItsWay() {
+        well("web1", "web2");
+        member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
+
+        assertThat(verdict().title()).isEqualTo("On host, 1 file changes faster than it can be read.");
+        assertThat(last().note()).isEqualTo("1 file changes faster than it can be read");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.lockstep.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cluster.PeerQuestions;
+import dev.lockstep.consensus.MemberList;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Bytes;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,6 +61,24 @@ final class BarrierReachTest {
                 unsettled,
                 new ArrayList<>());
         return unsettled;
+    }
+
+    @Test
+    void membersWithAFolderThatWereNotAskedAreNamedAsJoining() {
+        Member witness = member(3);
+        Member promoted = member(4);
+        Member learner = member(5);
+        Member reader = member(6);
+        MemberList members = new MemberList(
+                9,
+                List.of(SELF, OTHER, witness, promoted),
+                List.of(learner, reader),
+                Optional.of(witness),
+                List.of(reader),
+                List.of());
+
+        assertThat(Barrier.joining(SELF.node(), members, List.of(OTHER.node(), reader.node())))
+                .containsExactly("node4", "node5");
     }
 
     @Test

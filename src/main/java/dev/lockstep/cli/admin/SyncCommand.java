@@ -7,9 +7,11 @@ import dev.lockstep.cli.client.PathArgument;
 import dev.lockstep.cli.text.Amount;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.verify.GatherReport;
+import dev.lockstep.verify.PathProblem;
 import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -132,12 +134,18 @@ public final class SyncCommand implements Callable<Integer> {
         if (isJson) {
             System.out.println(response.text());
         } else if (report.done()) {
-            String where =
-                    isEverywhere ? ", in every folder" : isUp ? ", in the folder of every server that answers" : "";
-            System.out.println("committed up to log index " + report.index() + where);
+
+            System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {
             System.err.println("lockstep: " + server + " does not answer, and gets it when it is back");
+        }
+        for (String server : report.joining()) {
+            System.err.println("lockstep: " + server + " is still joining, and was not waited for");
+        }
+        for (PathProblem file : report.changing()) {
+            System.err.println("lockstep: " + (file.path().isEmpty() ? "a file" : file.path())
+                    + " is not committed: it " + file.reason());
         }
         for (SyncReport.Unplaced file : report.unplaced()) {
             System.err.println("lockstep: " + file.node() + " cannot write "
@@ -145,6 +153,17 @@ public final class SyncCommand implements Callable<Integer> {
                     + file.reason());
         }
         return settled(report.done(), report.unsettled());
+    }
+
+    /// The folders that have the changes, as the end of a sentence.
+    static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
+        List<String> skipped = new ArrayList<>(report.joining());
+        if (isEverywhere) {
+            skipped.addAll(report.absent());
+            return skipped.isEmpty() ? ", in every folder" : ", on all members except " + String.join(", ", skipped);
+        }
+        String except = skipped.isEmpty() ? "" : ", except " + String.join(", ", skipped);
+        return isUp ? ", in the folder of every server that answers" + except : "";
     }
 
     private static int settled(boolean isDone, List<String> unsettled) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The systemd service of the Debian package. It runs the node of this machine's configuration file.
@@ -109,7 +110,7 @@ public final class InstalledService {
         }
     }
 
-    /// Starts the node now and at every boot. Returns when its API answers.
+    /// Starts the node now and at every boot. Returns when its API answers, without waiting until it has caught up.
     ///
     /// @param answers asks the node's API once
     /// @throws IOException if it cannot start; the message has the reason
@@ -120,8 +121,8 @@ public final class InstalledService {
         try {
             run("systemctl", "enable", UNIT);
             // It reads the configuration files when it starts.
-            run("systemctl", "restart", UNIT);
-            if (!Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
+            if (!restartUntil(answers)
+                    && !Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
                 awaitAnswer(config, answers);
             }
         } catch (IOException failed) {
@@ -130,7 +131,35 @@ public final class InstalledService {
         }
     }
 
-    /// The service counts as started once any of its nodes runs.
+    /// Restarts the service, and waits until it has started or its new process answers. The start includes catching up,
+    /// which may take hours. systemd continues it when `systemctl` is ended.
+    ///
+    /// @return whether the node has answered
+    private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)
+            throws IOException, InterruptedException {
+        String before = invocation();
+        Process restart = new ProcessBuilder("systemctl", "restart", UNIT)
+                .redirectErrorStream(true)
+                .start();
+        try {
+            while (!restart.waitFor(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (!invocation().equals(before) && answers.run()) {
+                    return true;
+                }
+            }
+            var _ = output(restart, "systemctl restart " + UNIT);
+            return false;
+        } finally {
+            restart.destroy();
+        }
+    }
+
+    /// Identifies the current or last run of the service.
+    private static String invocation() throws InterruptedException {
+        return tryToRun("systemctl", "show", "--property=InvocationID", "--value", UNIT);
+    }
+
+    /// The service counts as started even if one of several nodes has failed.
     private static void awaitAnswer(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         while (!answers.run()) {
@@ -146,7 +175,7 @@ public final class InstalledService {
     /// The last line that the node has written for people in the last run of the service.
     private static Optional<String> lastLine() throws InterruptedException {
         tryToRun("journalctl", "--sync");
-        String id = tryToRun("systemctl", "show", "--property=InvocationID", "--value", UNIT);
+        String id = invocation();
         return tryToRun("journalctl", "_SYSTEMD_INVOCATION_ID=" + id, "--output=cat", "--lines=20", "--no-pager")
                 .lines()
                 .filter(line -> line.startsWith(LogFormat.PREFIX) && !line.contains(ENDED))
@@ -190,10 +219,13 @@ public final class InstalledService {
     }
 
     public static String run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        return output(new ProcessBuilder(command).redirectErrorStream(true).start(), String.join(" ", command));
+    }
+
+    private static String output(Process process, String command) throws IOException, InterruptedException {
         String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + " failed: " + answer.replace('\n', ' '));
+            throw new IOException(command + " failed: " + answer.replace('\n', ' '));
         }
         return answer;
     }

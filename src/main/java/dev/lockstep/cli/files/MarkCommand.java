@@ -82,7 +82,11 @@ public final class MarkCommand implements Callable<Integer> {
         if (answer.statusCode() != 200) {
             throw new IOException("not everything in the folder is agreed yet: see lockstep sync");
         }
-        return Long.toString(answer.as(SyncReport.class).index());
+        SyncReport report = answer.as(SyncReport.class);
+        report.changing()
+                .forEach(file -> System.err.println("lockstep: the mark lacks the latest changes of "
+                        + (file.path().isEmpty() ? "a file" : file.path()) + ": it " + file.reason()));
+        return Long.toString(report.index());
     }
 
     private String index(ApiClient client) throws IOException {

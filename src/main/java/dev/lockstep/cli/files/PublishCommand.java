@@ -108,8 +108,12 @@ public final class PublishCommand implements Callable<Integer> {
         for (String server : report.absent()) {
             System.err.println("lockstep: " + server + " does not answer, and follows when it has all files");
         }
+        for (String server : report.joining()) {
+            System.err.println("lockstep: " + server + " is still joining, and follows when it has all files");
+        }
         if (report.done()) {
-            System.out.println("published on every server that answers");
+            System.out.println("published on every server that answers"
+                    + (report.joining().isEmpty() ? "" : ", except " + String.join(", ", report.joining())));
             return ExitCode.OK;
         }
         System.err.println("lockstep: some servers do not have all files yet; " + path + " changes there when they do");

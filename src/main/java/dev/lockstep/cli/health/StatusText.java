@@ -176,6 +176,7 @@ final class StatusText {
         problems(text, node, "cannot be placed", status.unplaceable());
         problems(text, node, "waits for room", status.noRoom());
         problems(text, node, "cannot be read", status.unreadable());
+        problems(text, node, "not committed", status.hasQuorum() ? status.changing() : List.of());
         problems(text, node, "not supported", status.unsupported());
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {

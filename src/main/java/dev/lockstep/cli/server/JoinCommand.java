@@ -17,13 +17,16 @@ import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.CatchUpText;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
@@ -284,16 +287,14 @@ public final class JoinCommand implements Callable<Integer> {
     private void tellProgress(ApiClient node, StoreId self) throws IOException, InterruptedException {
         String before = "";
         while (!hasJoined(node, self)) {
-            NodeStatus status = node.patiently("/v1/status").as(NodeStatus.class);
-            String now = "catching up: " + status.entries() + " entries here, " + status.toPlace()
-                    + " to place, log at " + status.appliedIndex() + " of " + status.commitIndex();
+            String now = progress(patiently(node, "/v1/status").as(NodeStatus.class));
             if (!now.equals(before)) {
                 LogFormat.tell(now);
                 before = now;
             }
             Thread.sleep(TELL_EVERY);
         }
-        long entries = node.patiently("/v1/status").as(NodeStatus.class).entries();
+        long entries = patiently(node, "/v1/status").as(NodeStatus.class).entries();
         LogFormat.tell(
                 isWitness
                         ? "done: this node votes, and has no folder"
@@ -302,8 +303,28 @@ public final class JoinCommand implements Callable<Integer> {
         PlaceOffers.afterStart(node);
     }
 
+    private static String progress(NodeStatus status) {
+        CatchUpStatus progress = status.catchingUp();
+        return "catching up: "
+                + (progress != null && progress.isIncomplete()
+                        ? new CatchUpText(progress).line()
+                        : status.entries() + " entries here, log at " + status.appliedIndex() + " of "
+                                + status.commitIndex());
+    }
+
+    /// Asks again after a timeout. The node may run in this process, so giving up would stop it while it is only busy.
+    private static ApiClient.Answer patiently(ApiClient node, String path) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return node.patiently(path);
+            } catch (SocketTimeoutException busy) {
+                LogFormat.tell("the node is busy: " + busy.getMessage() + "; waiting for it");
+            }
+        }
+    }
+
     private boolean hasJoined(ApiClient node, StoreId self) throws IOException, InterruptedException {
-        Responses.Roster members = node.patiently("/v1/members").as(Responses.Roster.class);
+        Responses.Roster members = patiently(node, "/v1/members").as(Responses.Roster.class);
         return isReader ? members.hasJoined() : isVoter(members, self);
     }
 

@@ -12,10 +12,13 @@ import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.InvalidConfiguration;
+import dev.lockstep.verify.PathProblem;
+import dev.lockstep.verify.SyncReport;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,9 +62,8 @@ public final class LeaveCommand implements Callable<Integer> {
         if (!client.status().folder().equals(config.folder().toString())) {
             throw new IOException("the node that answers is not that of " + file + ": use `lockstep members remove`");
         }
-        if (!isForced && client.sync(PATIENCE).statusCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(config.node() + " stays a member: not all changes in its folder are committed. See"
-                    + " lockstep status, or leave them behind with --force");
+        if (!isForced) {
+            requireCommitted(client.sync(PATIENCE), config);
         }
         try {
             int status = MembersCommand.remove(client, config.node().value(), isForced);
@@ -81,6 +83,19 @@ public final class LeaveCommand implements Callable<Integer> {
             InstalledService.remove();
         }
         return ExitCode.OK;
+    }
+
+    private static void requireCommitted(ApiClient.Answer sync, NodeConfig config) throws IOException {
+        if (sync.statusCode() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(config.node() + " stays a member: not all changes in its folder are committed. See"
+                    + " lockstep status, or leave them behind with --force");
+        }
+        List<PathProblem> changing = sync.as(SyncReport.class).changing();
+        if (!changing.isEmpty()) {
+            PathProblem file = changing.getFirst();
+            throw new IOException(config.node() + " stays a member: " + file.path() + " is not committed, because it "
+                    + file.reason() + ". Stop the program that writes to it, or leave its changes behind with --force");
+        }
     }
 
     /// @return whether the node has ended for its removal

@@ -101,6 +101,10 @@ final class NodeGroup {
         private volatile @Nullable Path folder;
         private volatile boolean isStopped;
         private volatile boolean hasEnded;
+
+        /// Whether the start of the service waits for this node. It does not wait for one that has failed.
+        private volatile boolean isAwaited = true;
+
         private volatile int code = ExitCode.OK;
 
         Runner(Path file) {
@@ -122,8 +126,15 @@ final class NodeGroup {
                 defect.printStackTrace();
                 Runtime.getRuntime().halt(ExitCode.FAILED);
             }
+            isAwaited = false;
             hasEnded = true;
             ended.release();
+        }
+
+        /// @return whether the other nodes have started, too
+        private boolean started() {
+            isAwaited = false;
+            return runners.values().stream().noneMatch(runner -> runner.isAwaited);
         }
 
         /// The only folder of a machine is started again by the service manager instead.
@@ -133,6 +144,7 @@ final class NodeGroup {
                 try {
                     return runOnce();
                 } catch (StartRefused | IOException refused) {
+                    isAwaited = false;
                     if (isStopped) {
                         break;
                     }
@@ -172,7 +184,7 @@ final class NodeGroup {
                 }
             };
             try {
-                NodeRun.untilStopped(config, options.https(), isFirst, board, failed, node -> {});
+                NodeRun.untilStopped(config, options.https(), isFirst, board, this::started, failed, node -> {});
             } catch (InterruptedException stopped) {
                 Throwable cause = removal.get();
                 if (cause != null) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,16 +60,18 @@ public final class NodeRun {
     /// @param https for other machines, null if they may not use the API
     static void inForeground(NodeConfig config, @Nullable HttpsConfig https, Companion companion)
             throws StartRefused, IOException, InterruptedException {
-        untilStopped(config, https, true, FolderBoard.ofOne(), cause -> fail(config, cause), companion);
+        untilStopped(config, https, true, FolderBoard.ofOne(), () -> true, cause -> fail(config, cause), companion);
     }
 
     /// @param isFirst whether it is the node of the first folder of this process
+    /// @param started see [ServiceReport]
     /// @param failed  receives the cause when the node cannot go on
     static void untilStopped(
             NodeConfig config,
             @Nullable HttpsConfig https,
             boolean isFirst,
             FolderBoard board,
+            BooleanSupplier started,
             Consumer<Throwable> failed,
             Companion companion)
             throws StartRefused, IOException, InterruptedException {
@@ -85,7 +88,7 @@ public final class NodeRun {
                 }
             };
             try {
-                runOnce(config, https, isFirst, board, ended, beside);
+                runOnce(config, https, isFirst, board, started, ended, beside);
             } catch (InterruptedException | IOException stopped) {
                 if (!isRenewed.get() || isEnding()) {
                     throw stopped;
@@ -115,6 +118,7 @@ public final class NodeRun {
             @Nullable HttpsConfig https,
             boolean isFirst,
             FolderBoard board,
+            BooleanSupplier started,
             Consumer<Throwable> failed,
             Companion companion)
             throws StartRefused, IOException, InterruptedException {
@@ -141,10 +145,9 @@ public final class NodeRun {
                 LogFormat.tell(
                         "bound to this machine alone: nodes do not prove who they are, and the API needs no credential");
             }
-            ServiceReport report = new ServiceReport(node, board);
-            report.ready();
+
             companion.accompany(ApiClient.at(api.address()));
-            report.untilInterrupted();
+            new ServiceReport(node, board, started).untilInterrupted();
         } catch (StartRefused | IOException refused) {
             LastWords.keep(config.state(), refused);
             throw refused;

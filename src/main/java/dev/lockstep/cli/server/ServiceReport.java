@@ -1,36 +1,57 @@
 package dev.lockstep.cli.server;
 
 import dev.lockstep.api.FolderBoard;
+import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.CatchUpText;
+import dev.lockstep.periodic.Polling;
 import dev.lockstep.state.ServiceNotifier;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 
 /// Reports to systemd that the node is ready and alive, with a line about its state, and logs changes of that state.
-/// Puts each status on the [FolderBoard].
+/// Puts each status on the [FolderBoard]. [ServiceStart] decides when the node counts as started.
 final class ServiceReport {
     /// A fraction of the unit's `WatchdogSec=`.
     private static final Duration EVERY = Duration.ofSeconds(5);
 
+    /// While `systemctl start` waits.
+    private static final Duration STARTING_EVERY = Duration.ofMillis(100);
+
     private final ServiceNotifier notifier = ServiceNotifier.fromEnvironment();
     private final StateLog states = new StateLog();
+    private final ServiceStart start = new ServiceStart(System::nanoTime);
     private final Node node;
     private final FolderBoard board;
+    private final BooleanSupplier started;
+    private boolean isServiceReady;
 
-    ServiceReport(Node node, FolderBoard board) {
+    /// @param started is called once this node has started, until it answers that all nodes of the process have
+    ServiceReport(Node node, FolderBoard board, BooleanSupplier started) {
         this.board = board;
         this.node = node;
-    }
-
-    void ready() {
-        notifier.send("READY=1");
+        this.started = started;
     }
 
     void untilInterrupted() throws InterruptedException {
         while (true) {
             report();
-            Thread.sleep(EVERY);
+            if (isServiceReady || !notifier.isListening()) {
+                Thread.sleep(EVERY);
+            } else if (Polling.every(STARTING_EVERY).atMost(EVERY).until(this::hasStarted)) {
+                isServiceReady = true;
+                notifier.send("READY=1");
+            }
+        }
+    }
+
+    private boolean hasStarted() {
+        try {
+            return start.isOver(node.isReady(), node.hasQuorum()) && started.getAsBoolean();
+        } catch (CompletionException late) {
+            return false;
         }
     }
 
@@ -39,14 +60,23 @@ final class ServiceReport {
             NodeStatus status = node.status();
             board.put(status);
             states.see(status.hasQuorum(), status.deletionsHalted());
-            // Repeats READY=1, because the first message may have been lost.
-            notifier.send("READY=1", "WATCHDOG=1", "STATUS=" + line(status));
+
+            if (isServiceReady) {
+                // Repeats READY=1, because the first message may have been lost.
+                notifier.send("READY=1", "WATCHDOG=1", "STATUS=" + line(status));
+            } else {
+                notifier.send("WATCHDOG=1", "STATUS=" + line(status));
+            }
         } catch (CompletionException late) {
             // Without a status, no sign of life is sent.
         }
     }
 
     private static String line(NodeStatus status) {
+        CatchUpStatus progress = status.catchingUp();
+        if (progress != null && progress.isIncomplete() && status.hasQuorum()) {
+            return status.folder() + ": catching up, " + new CatchUpText(progress).line();
+        }
         String leader = status.leader() == null ? "no leader, changes wait" : "leader " + status.leader();
         return status.folder() + ": " + status.entries() + " entries, " + leader
                 + (status.inSync()
