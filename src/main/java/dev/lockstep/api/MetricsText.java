@@ -14,6 +14,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 final class MetricsText {
     private MetricsText() {}
 
-    private record Figure(String name, String help, Labels labels, long value) {
+    private record Figure(String name, String help, Labels labels, double value) {
         /// The same figure in the series that has one sample for each folder.
         Figure of(String folder) {
             return new Figure(name.replace("lockstep_", "lockstep_folder_"), help, labels.add("folder", folder), value);
@@ -30,9 +31,18 @@ final class MetricsText {
     }
 
     /// @param folders of this machine; empty if another node reports them
-    static String of(NodeStatus status, Members members, List<StageTime> times, List<FolderBoard.Row> folders)
+    static String of(
+            NodeStatus status,
+            Members members,
+            List<StageTime> times,
+            Duration longestTask,
+            List<FolderBoard.Row> folders)
             throws IOException {
         List<Figure> figures = figures(status);
+        figures.add(gauge(
+                "lockstep_loop_longest_task_seconds",
+                "Longest task of the control loop in the last 5 to 10 minutes",
+                longestTask.toNanos() / 1e9));
         figures.add(gauge(
                 "lockstep_servers",
                 "Voters that have the folder",
@@ -161,7 +171,7 @@ final class MetricsText {
         return gauge(name, help, isSet ? 1 : 0);
     }
 
-    private static Figure gauge(String name, String help, long value) {
+    private static Figure gauge(String name, String help, double value) {
         return new Figure(name, help, Labels.EMPTY, value);
     }
 

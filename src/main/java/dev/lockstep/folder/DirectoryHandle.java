@@ -43,7 +43,7 @@ public final class DirectoryHandle implements AutoCloseable {
     /// Adds the entries that one call of the kernel returns.
     ///
     /// @return false at the end of the directory
-    boolean readNext(List<DirectoryItem> items) throws FolderException {
+    public boolean readNext(List<DirectoryItem> items) throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
@@ -59,7 +59,12 @@ public final class DirectoryHandle implements AutoCloseable {
 
     /// Like [#list], with stamps where they can be read.
     void look(FolderRoot.Look look) throws FolderException {
-        List<DirectoryItem> items = list();
+        for (List<DirectoryItem> items = new ArrayList<>(); readNext(items); items.clear()) {
+            look(items, look);
+        }
+    }
+
+    private void look(List<DirectoryItem> items, FolderRoot.Look look) throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {

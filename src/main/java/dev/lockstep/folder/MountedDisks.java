@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The disks mounted on directories of a folder, including those that are away, that is, unmounted or hidden by
@@ -62,6 +63,11 @@ public final class MountedDisks {
     /// For a folder on a single file system.
     static MountedDisks none() {
         return new MountedDisks(null, null);
+    }
+
+    /// Whether a disk is mounted at a directory or below it, or was mounted there and is away.
+    public boolean isAnyBelow(RelativePath directory) {
+        return Stream.concat(tops.stream(), away.keySet().stream()).anyMatch(top -> top.startsWith(directory));
     }
 
     /// Whether a disk was mounted or unmounted since the last call.

@@ -177,6 +177,13 @@ public final class IgnoreRules implements IgnoredPaths {
         return !rules.isEmpty();
     }
 
+    /// Whether a rule names a path, and not only a name at any depth: it has a slash before its end.
+    public boolean isAnyAnchored() {
+        return rules.stream()
+                .map(rule -> rule.text().strip())
+                .anyMatch(text -> text.lastIndexOf('/', text.length() - 2) >= 0);
+    }
+
     List<Rule> rules() {
         return rules;
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.index;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,24 @@ public interface IndexStore extends AutoCloseable {
     }
 
     /// Passes the records whose key begins with `prefix` to the visitor, in key order, until it returns false.
-    void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor);
+    default void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+        scan(prefix, prefix, visitor);
+    }
+
+    /// Like [#scan(byte\[\], BiPredicate)], but skips the keys before `first`, which begins with `prefix`.
+    void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor);
+
+    /// Removes all records whose key begins with `prefix`.
+    default void clear(byte[] prefix) {
+        List<Write> removals = new ArrayList<>();
+        scan(prefix, (key, _) -> removals.add(new Write(key, null)));
+        write(removals);
+    }
+
+    /// The first possible key after `key`.
+    static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
 
     /// Atomic.
     void write(List<Write> writes);

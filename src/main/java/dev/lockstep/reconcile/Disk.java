@@ -3,7 +3,7 @@ package dev.lockstep.reconcile;
 import dev.lockstep.index.DiskName;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.RelativePath;
-import java.util.Collection;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The folder as last scanned: without its root.
@@ -14,7 +14,8 @@ public interface Disk {
     @Nullable
     Item at(DiskName diskName);
 
-    Collection<Item> children(Inode directory);
+    /// Whether a directory has no other children than these.
+    boolean holdsOnly(Inode directory, Set<Inode> files);
 
     /// @return null if a directory above is missing
     @Nullable
@@ -27,4 +28,9 @@ public interface Disk {
 
     /// Like [#isComplete], except that files which were saved may not be read yet.
     boolean areRenamesKnown();
+
+    /// Whether so many changes wait for the end of the scan that they do not fit into memory. Then those that no
+    /// deletion depends on are planned without waiting. A file that was renamed and replaced may be proposed as an
+    /// edit and a new file instead, and a link may pass files that are not scanned yet.
+    boolean isOverfull();
 }

@@ -14,7 +14,7 @@ import java.util.Set;
 record SavedOver(Trees trees) {
     List<Step> steps(Set<Inode> files) {
         List<Step> replaced = new ArrayList<>();
-        for (Inode file : trees.disk().areRenamesKnown() ? files : Set.<Inode>of()) {
+        for (Inode file : trees.disk().areRenamesKnown() || trees.disk().isOverfull() ? files : Set.<Inode>of()) {
             Item item = trees.disk().item(file);
             IndexRecord before = item == null ? null : trees.index().at(item.diskName());
             if (item != null
@@ -60,6 +60,7 @@ record SavedOver(Trees trees) {
     /// A new file need not wait until all others are read, which may take long.
     private boolean isCertain(Item item) {
         return trees.disk().isComplete()
-                || (item.content() instanceof Content.File && trees.index().record(item.inode()) == null);
+                || ((item.content() instanceof Content.File || trees.disk().isOverfull())
+                        && trees.index().record(item.inode()) == null);
     }
 }

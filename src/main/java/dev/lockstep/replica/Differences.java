@@ -1,60 +1,111 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.index.Cursor;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.reconcile.Reconciler.DirtySet;
+import dev.lockstep.model.Revision;
+import dev.lockstep.reconcile.Arrivals;
+import dev.lockstep.replica.DeferredEntries.Deferred;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Compares the folder index with the whole catalog, to find commits from before this run or from a snapshot.
-/// Thread-safe.
+/// One comparison of the folder index with the whole catalog, which finds commits from before this run or from a
+/// snapshot. It returns its result in pages, so that its heap use is bounded. Concurrent changes can cause superfluous
+/// results. Any thread, one at a time.
 final class Differences {
     private static final int AT_ONCE = 1024;
 
-    private Differences() {}
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final boolean isAfterPowerLoss;
+    /// Later commits reach the backlog by themselves.
+    private final long logIndex;
+    /// If each entry has its record, and their numbers are equal, no record is surplus.
+    private boolean mayHaveSurplus;
 
-    /// Concurrent changes can cause missing and superfluous results.
-    static DirtySet between(Catalog catalog, FolderIndex index) {
-        DirtySet dirty = new DirtySet();
-        catalog.walk(view -> {
-            long records = index.entries();
-            List<Entry> some = new ArrayList<>();
-            view.forEachEntry(entry -> {
-                some.add(entry);
-                if (some.size() == AT_ONCE) {
-                    compare(some, index, dirty);
-                }
-            });
-            compare(some, index, dirty);
-            // If each entry has its record, and the numbers are equal, no record is surplus.
-            if (!dirty.entries().isEmpty() || records != view.entries()) {
-                index.forEach(record -> {
-                    if (record.intent().isPresent() || record.isSpare() || view.entry(record.id()) == null) {
-                        dirty.files().add(record.inode());
-                    }
-                });
-            }
-            return true;
-        });
-        return dirty;
+    private EntryId lastEntry = EntryId.ROOT;
+    /// Null until all entries are compared.
+    private @Nullable Cursor<IndexRecord> records;
+
+    /// @param files    that differ, and that their entry does not lead to
+    /// @param shadowed after a power loss, the records whose name another record has taken
+    record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
+        private int size() {
+            return entries.size() + files.size() + shadowed.size();
+        }
     }
 
-    private static void compare(List<Entry> some, FolderIndex index, DirtySet dirty) {
-        Map<EntryId, IndexRecord> records = index.mains(some.stream()
+    Differences(Catalog catalog, FolderIndex index, boolean isAfterPowerLoss) {
+        this.catalog = catalog;
+        this.index = index;
+        this.isAfterPowerLoss = isAfterPowerLoss;
+        this.logIndex = catalog.appliedIndex();
+        this.mayHaveSurplus = isAfterPowerLoss
+                || catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != index.entries());
+    }
+
+    /// Compares until it has found a page of differences, or has ended.
+    Page next() {
+        Page page = new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), false);
+        while (page.size() < AT_ONCE) {
+            if (records == null) {
+                compareEntries(page);
+            } else if (mayHaveSurplus && records.hasNext()) {
+                compare(records.next(), page);
+            } else {
+                return new Page(page.entries(), page.files(), page.shadowed(), true);
+            }
+        }
+        return page;
+    }
+
+    private void compareEntries(Page page) {
+        List<Entry> some = catalog.walk(view -> view.entriesAfter(lastEntry, AT_ONCE));
+        Map<EntryId, IndexRecord> mains = index.mains(some.stream()
                 .flatMap(entry -> Stream.of(entry.id(), entry.parent()))
                 .collect(Collectors.toSet()));
-        some.stream()
-                .filter(entry -> !isRecorded(entry, records))
-                .map(Entry::id)
-                .forEach(dirty.entries()::add);
-        some.clear();
+        for (Entry entry : some) {
+            if (!isRecorded(entry, mains)) {
+                mayHaveSurplus = true;
+                if (entry.changed().logIndex() <= logIndex) {
+                    page.entries().add(found(entry.id(), Arrivals.isLacking(entry, mains.get(entry.id()))));
+                }
+            }
+        }
+        if (some.size() < AT_ONCE) {
+            records = index.all();
+        } else {
+            lastEntry = some.getLast().id();
+        }
+    }
+
+    private void compare(IndexRecord record, Page page) {
+        if (isAfterPowerLoss && !record.equals(index.storedAt(record.diskName()))) {
+            page.shadowed().add(record);
+        }
+        Entry entry = catalog.read(view -> view.entry(record.id()));
+        if (entry != null && record.intent().isEmpty() && !record.isSpare()) {
+            return;
+        }
+        if (entry == null && index.of(record.id()).contains(record)) {
+            page.entries().add(found(record.id(), false));
+        } else {
+            page.files().add(record.inode());
+        }
+    }
+
+    private static Deferred found(EntryId id, boolean isAwaited) {
+        return new Deferred(
+                new DeferredEntries.Position(Revision.NONE, id), Optional.empty(), isAwaited, Optional.empty());
     }
 
     private static boolean isRecorded(Entry entry, Map<EntryId, IndexRecord> records) {

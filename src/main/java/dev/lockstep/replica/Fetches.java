@@ -70,6 +70,10 @@ final class Fetches {
         return wanted != null;
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     /// Whether so much is being fetched that planning more steps makes no sense.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX || smallBytes >= SMALL_BYTES_MAX;
@@ -172,6 +176,7 @@ final class Fetches {
                 ended(content, true);
             }
         }
+        CommitIntake.spill(contents);
         start(handledIndex);
     }
 

@@ -89,13 +89,16 @@ final class LocalBarriers implements TurnTaker {
     /// @param entries that are waited for; empty for all
     /// @param placed  completed once their commits up to `logIndex` are in the folder, or cannot be placed
     void addPlaced(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {
+        entries.forEach(backlog::hurry);
         placing.add(new Placing(logIndex, entries, placed));
     }
 
     /// The folder has every commit up to here, except for entries that cannot be placed.
     long passableIndex() {
         return steps.passableIndex(
-                backlog.isComplete() ? backlog.handledIndex() : 0,
+                backlog.isComplete()
+                        ? Math.min(backlog.handledIndex(), backlog.deferred().passableIndex())
+                        : 0,
                 backlog.dirty().entries());
     }
 
@@ -117,6 +120,7 @@ final class LocalBarriers implements TurnTaker {
         Map<Subtree, Long> oldest = new HashMap<>();
         waiting.removeIf(barrier -> {
             if (barrier.differing == null
+                    && (observation.areAllListed() || guard.haltReason() != null)
                     && oldest.computeIfAbsent(barrier.subtree, scans::oldestSequence) > barrier.sequence) {
                 barrier.differing = files.changed(barrier.subtree);
             }
@@ -132,10 +136,14 @@ final class LocalBarriers implements TurnTaker {
         if (!backlog.isComplete() || handledIndex < one.logIndex) {
             return false;
         }
+        if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
+            // The paths of deferred entries are unknown.
+            return false;
+        }
         if (one.left == null) {
             one.left = new HashSet<>(files.unplaced(one.subtree, one.logIndex).keySet());
         }
-        one.left.removeIf(id -> !backlog.dirty().entries().contains(id));
+        one.left.removeIf(id -> !backlog.contains(id));
         return one.left.isEmpty() && one.arrived.complete(null);
     }
 
@@ -144,7 +152,7 @@ final class LocalBarriers implements TurnTaker {
         long reached = passable;
         if (!one.entries().isEmpty()) {
             left = new HashSet<>(one.entries());
-            left.retainAll(toPlace);
+            left.removeIf(id -> !backlog.contains(id));
             reached = steps.passableIndex(handledIndex, left);
         }
         return reached >= one.logIndex() && one.placed().complete(steps.refusals(one.logIndex(), left));

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// many tasks (commits, hints) limit them.
 public final class LoopThread implements ControlLoop {
     private static final int TASKS_AT_ONCE = 256;
+    /// Long work queues its next step as a task, and must not keep `work` from running.
+    private static final long TASKS_NANOS_MAX = 200_000_000;
     private static final long REST_NANOS_MAX = 1_000_000_000;
 
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -48,10 +50,11 @@ public final class LoopThread implements ControlLoop {
     }
 
     private void runTasks(@Nullable Runnable first) {
+        long untilNanos = System.nanoTime() + TASKS_NANOS_MAX;
         Runnable task = first;
         for (int i = 0; task != null; i++) {
             task.run();
-            task = i < TASKS_AT_ONCE ? tasks.poll() : null;
+            task = i < TASKS_AT_ONCE && System.nanoTime() - untilNanos < 0 ? tasks.poll() : null;
         }
     }
 

@@ -7,9 +7,7 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +28,7 @@ final class PlacingOrder {
     private final Locations locations;
     private final LongSupplier clock;
     private final LongFiles<EntryId> longFiles;
-    /// The entries of all batches that lack their content, or wait for one that does.
+    /// The entries of the window that lack their content, or wait for one that does.
     private final Map<EntryId, Late> late = new HashMap<>();
 
     private OptionalLong nextNanos = OptionalLong.empty();
@@ -62,10 +60,9 @@ final class PlacingOrder {
     /// Must be asked about the files of a plan in the order of their revisions.
     final class Pass {
         private final long begunNanos = clock.getAsLong();
-        /// Of this batch; each has to be found late again.
+        /// From the last plan; each has to be found late again.
         private final Map<EntryId, Late> before = new HashMap<>();
 
-        private final Deque<Late> ofOtherBatches = new ArrayDeque<>();
         private final Map<Optional<NodeId>, Predecessors> earlier = new HashMap<>();
         private final Set<EntryId> longOnes;
         private final boolean isComparing;
@@ -83,31 +80,26 @@ final class PlacingOrder {
                         && (one.reason() == Predecessors.Wait.NONE || file.inlineBytes() == 0)) {
                     underWay.put(id, file.sizeBytes());
                 }
-                if (backlog.batches().current().entries().contains(id)) {
-                    before.put(id, one);
-                }
             });
             longOnes = longFiles.among(underWay, begunNanos);
-            late.keySet().removeAll(before.keySet());
-            late.values().stream()
-                    .sorted(Comparator.comparing(one -> one.entry().revision()))
-                    .forEach(ofOtherBatches::add);
+            before.putAll(late);
+            late.clear();
         }
 
         /// Whether the entry has to wait for an earlier one.
         boolean holdBack(Entry entry, DiskName diskName, boolean isNew) {
-            while (!ofOtherBatches.isEmpty()
-                    && ofOtherBatches.getFirst().entry().revision().compareTo(entry.revision()) < 0) {
-                precede(ofOtherBatches.removeFirst());
-            }
-            Late now = earlier.isEmpty() && !isComparing ? null : late(entry, diskName);
+            Backlog.Since since = backlog.deferred().isEmpty() ? null : backlog.since(entry.id());
+            Predecessors deferred = since == null
+                    ? null
+                    : backlog.deferred()
+                            .before(new DeferredEntries.Position(entry.revision(), entry.id()), since.node());
+            Late now = earlier.isEmpty() && deferred == null && !isComparing ? null : late(entry, diskName);
             if (now == null) {
                 return false;
             }
             Predecessors.Wait reason = isComparing
                     ? Predecessors.Wait.FOR_FILES
-                    : Stream.of(now.node(), Optional.<NodeId>empty())
-                            .map(earlier::get)
+                    : Stream.of(earlier.get(now.node()), earlier.get(Optional.<NodeId>empty()), deferred)
                             .filter(Objects::nonNull)
                             .map(some -> some.of(now.directory(), isNew, begunNanos - now.sinceNanos()))
                             .max(Comparator.naturalOrder())
@@ -132,13 +124,11 @@ final class PlacingOrder {
             }
         }
 
-        /// @return null if the entry is in no order: a node that lacks more than one batch would place it much later
+        /// @return null if the entry is in no order: a comparison has found it, among too many others
         private @Nullable Late late(Entry entry, DiskName diskName) {
             Backlog.Since since = backlog.since(entry.id());
             Late known = before.get(entry.id());
-            RelativePath path = since == null && backlog.dirty().entries().size() > CommitIntake.CHANGES_MAX
-                    ? null
-                    : locations.path(diskName);
+            RelativePath path = since == null && backlog.size() > backlog.windowMax() ? null : locations.path(diskName);
             long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
             return path == null
                     ? null

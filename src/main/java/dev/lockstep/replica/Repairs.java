@@ -1,10 +1,12 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.folder.MountedDisks;
+import dev.lockstep.index.Cursor;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.scan.Background;
 import dev.lockstep.scan.DeletionGuard;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Scans;
@@ -15,6 +17,9 @@ import java.util.concurrent.Executor;
 /// Interventions in a folder, by an administrator or by a check that has found damage. Thread-safe: each is handed over
 /// to the control loop.
 public final class Repairs {
+    /// Further surplus records are left for the next check.
+    private static final int SURPLUS_MAX = 8192;
+
     private final FolderIndex index;
     private final MountedDisks disks;
     private final Observation observation;
@@ -22,9 +27,10 @@ public final class Repairs {
     private final DeletionGuard guard;
     private final Backlog backlog;
     private final Rescans rescans;
+    private final Background background;
     private final Executor loop;
 
-    Repairs(SharedState shared, Rescans rescans, Executor loop) {
+    Repairs(SharedState shared, Rescans rescans, Background background) {
         this.index = shared.stores().index();
         this.disks = shared.stores().root().disks();
         this.observation = shared.observation();
@@ -32,7 +38,8 @@ public final class Repairs {
         this.guard = shared.disk().guard();
         this.backlog = shared.backlog();
         this.rescans = rescans;
-        this.loop = loop;
+        this.background = background;
+        this.loop = background.loop();
     }
 
     /// Restores a file that the disk has damaged. The damaged content is recorded as its base: it is no
@@ -52,23 +59,38 @@ public final class Repairs {
     /// Compares catalog, index and folder again, after differences were found that no change explains. A second file
     /// with the same entry becomes a new one, so that all nodes have it.
     public void compareAgain() {
-        loop.execute(() -> {
-            List<IndexRecord> surplus = new ArrayList<>();
-            index.forEach(record -> {
-                IndexRecord main = index.main(record.id());
-                if (main != null
-                        && !main.inode().equals(record.inode())
-                        && !record.content().isDirectory()) {
-                    surplus.add(record);
+        background.run(this::findSurplus, surplus -> {
+            for (IndexRecord record : surplus) {
+                if (record.equals(index.record(record.inode())) && isSurplus(record)) {
+                    index.remove(record.inode());
+                    backlog.recorded(record.inode());
                 }
-            });
-            surplus.forEach(record -> {
-                index.remove(record.inode());
-                backlog.recorded(record.inode());
-            });
-            rescans.compareWithCatalog();
-            scans.folder();
+            }
+            compareAll();
         });
+    }
+
+    private List<IndexRecord> findSurplus() {
+        List<IndexRecord> surplus = new ArrayList<>();
+        for (Cursor<IndexRecord> records = index.all(); records.hasNext() && surplus.size() < SURPLUS_MAX; ) {
+            IndexRecord record = records.next();
+            if (isSurplus(record)) {
+                surplus.add(record);
+            }
+        }
+        return surplus;
+    }
+
+    private boolean isSurplus(IndexRecord record) {
+        IndexRecord main = index.main(record.id());
+        return main != null
+                && !main.inode().equals(record.inode())
+                && !record.content().isDirectory();
+    }
+
+    private void compareAll() {
+        rescans.compareWithCatalog();
+        scans.folder();
     }
 
     /// An administrator has confirmed the deletions.
@@ -82,10 +104,19 @@ public final class Repairs {
     /// An administrator wants the missing files back. Without their records, their entries are placed like new ones.
     public void restoreMissing() {
         loop.execute(() -> {
-            observation.forgetMissing();
-            rescans.compareWithCatalog();
-            scans.folder();
+            // Until the comparison has ended, the folder does not count as complete.
+            backlog.expectComparison();
+            forget(new ForgottenRecords(index, observation));
         });
+    }
+
+    private void forget(ForgottenRecords records) {
+        if (records.step()) {
+            loop.execute(() -> forget(records));
+        } else {
+            rescans.findDifferences();
+            scans.folder();
+        }
     }
 
     /// An administrator has copied the files of a directory to the disk that is there now.

@@ -49,9 +49,14 @@ final class Rescans implements TurnTaker {
     /// Compares everything for the first time.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
-        findDifferences();
         backlog.handled(catalog.appliedIndex());
-        scans.folder();
+        if (recovery.isDone()) {
+            findDifferences();
+            scans.folder();
+        } else {
+            // The scan has to know which files count as missing.
+            continueComparison(new Differences(catalog, index, true), scans::folder);
+        }
     }
 
     void compareWithCatalog() {
@@ -59,19 +64,26 @@ final class Rescans implements TurnTaker {
         findDifferences();
     }
 
-    /// In the background, except after a power loss.
-    private void findDifferences() {
-        if (recovery.isDone()) {
-            background.run(() -> Differences.between(catalog, index), backlog::found);
-            return;
-        }
-        index.forEach(record -> {
-            if (!record.equals(index.at(record.diskName()))) {
-                // After the loss there may be records of two files that had the same name one after the other.
-                observation.miss(record.inode());
+    /// Begins a comparison that the backlog expects already.
+    void findDifferences() {
+        continueComparison(new Differences(catalog, index, false), () -> {});
+    }
+
+    /// A worker finds the next page only after the control loop has taken the last one.
+    private void continueComparison(Differences differences, Runnable ended) {
+        background.run(differences::next, page -> {
+            page.shadowed().stream()
+                    // After the loss there may be records of two files that had the same name one after the other.
+                    .filter(record -> !observation.isDiffering(record.inode()))
+                    .filter(record -> !record.equals(index.at(record.diskName())))
+                    .forEach(record -> observation.miss(record.inode()));
+            backlog.found(page);
+            if (page.isLast()) {
+                ended.run();
+            } else {
+                continueComparison(differences, ended);
             }
         });
-        backlog.found(Differences.between(catalog, index));
     }
 
     /// Whether everything was compared since the start.
@@ -82,6 +94,9 @@ final class Rescans implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         confirmHalt(nowNanos);
+        if (backlog.takeComparisonDue()) {
+            findDifferences();
+        }
         if (nextNanos != 0 && nowNanos - nextNanos > 0) {
             nextNanos = 0;
             begunNanos = nowNanos;
@@ -93,6 +108,16 @@ final class Rescans implements TurnTaker {
                 nextNanos = nowNanos + Math.clamp(REST * (nowNanos - begunNanos), everyNanos, DELAY_MAX * everyNanos);
             }
         }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return backlog.isComparisonDue() ? 0 : NEVER;
+    }
+
+    /// Whether the whole folder was scanned since the start.
+    boolean isFirstScanDone() {
+        return isFirstDone;
     }
 
     /// Files may have been moved during the scan that missed them: a halt is confirmed by another scan.

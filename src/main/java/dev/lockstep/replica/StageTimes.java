@@ -31,6 +31,7 @@ public final class StageTimes {
     final Stage placed = new Stage("placed");
 
     private final LongSupplier clock;
+    private final LongestTask longestTask;
     private final Deque<Recent> recent = new ArrayDeque<>();
 
     /// @param path evaluated only on request; null if the file is gone
@@ -47,6 +48,11 @@ public final class StageTimes {
 
     StageTimes(LongSupplier clock) {
         this.clock = clock;
+        this.longestTask = new LongestTask(clock);
+    }
+
+    public LongestTask longestTask() {
+        return longestTask;
     }
 
     long nowNanos() {

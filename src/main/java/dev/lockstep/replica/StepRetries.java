@@ -27,32 +27,25 @@ final class StepRetries {
     private final Map<Object, Long> explainedNanos = new HashMap<>();
     /// Since when the content of a step could not be fetched.
     private final Map<Object, Long> unfetchedNanos = new HashMap<>();
-    /// In this pass; and in this one or the last.
+    /// In this plan; and in this one or the last.
     private final Set<Object> held = new HashSet<>();
 
     private final Set<Object> wereHeld = new HashSet<>();
     private final LongSupplier clock;
-    private long passNanos;
-    private long untilNanos;
+    private long planNanos;
 
     StepRetries(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /// Starts a pass, which may try every step that is due now.
-    void beginPass() {
-        passNanos = clock.getAsLong();
-        untilNanos = passNanos;
-    }
-
-    /// The rest of the pass may also try steps that have become due since its start.
-    void continuePass() {
-        untilNanos = clock.getAsLong();
+    /// Starts a plan, which may try every step that is due now.
+    void beginPlan() {
+        planNanos = clock.getAsLong();
     }
 
     boolean mayTry(Object subject) {
         Attempt attempt = failed.get(subject);
-        return attempt == null || attempt.dueNanos() - untilNanos <= 0;
+        return attempt == null || attempt.dueNanos() - planNanos <= 0;
     }
 
     void failed(Object subject) {
@@ -114,12 +107,12 @@ final class StepRetries {
     void dropUntried() {
         wereHeld.retainAll(held);
         held.clear();
-        failed.values().removeIf(attempt -> attempt.dueNanos() - passNanos <= 0);
+        failed.values().removeIf(attempt -> attempt.dueNanos() - planNanos <= 0);
         explainedNanos.keySet().retainAll(failed.keySet());
         unfetchedNanos.keySet().retainAll(failed.keySet());
     }
 
-    /// The step waits for another one. It is not forgotten in this pass, and asks for no plan.
+    /// The step waits for another one. It is not forgotten after this plan, and asks for no plan.
     void hold(Object subject) {
         held.add(subject);
         wereHeld.add(subject);

@@ -205,7 +205,8 @@ final class SyncPoints implements TurnTaker {
         for (Digest digest : point.toStage().keySet()) {
             // An entry counts as waiting until the plan after the one that placed it.
             try {
-                if (!waiting.contains(digest) || inline.placedIn(digest) != null) {
+                if (inline.placedIn(digest) != null
+                        || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
                     contents.dropStaged(digest);
                 }
             } catch (IOException leftBehind) {

@@ -1,31 +1,27 @@
 package dev.lockstep.scan;
 
+import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.ignore.IgnoredPaths;
+import dev.lockstep.index.Cursor;
 import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.owners.Owners;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.FolderScanner.Cause;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the names in a directory that may differ from their records.
@@ -38,57 +34,164 @@ record DirectoryLister(
         StampProof proof) {
     /// The names in a directory that have to be compared.
     ///
-    /// @param others names of files that are gone or renamed, and of symlinks
-    /// @param files  regular files that are new or may have been changed in place
-    /// @param unnameable names that cannot be replicated
-    record ListedNames(
-            List<Name> others, List<Walk.ListedFile> files, List<Name> directories, List<Bytes> unnameable) {}
+    /// @param unnameable one of the names that cannot be replicated
+    record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
 
-    /// Lists a directory, without files whose stamps prove that they match their records. Any thread.
+    /// A directory is too large to be listed in the control loop.
+    static final class TooLarge extends RuntimeException {
+        private TooLarge() {
+            super(null, null, false, false);
+        }
+    }
+
+    /// Lists a directory, without files whose stamps prove that they match their records. Files that were missing in
+    /// earlier comparisons are compared again. Any thread.
     ///
-    /// @param missing files that were missing in earlier comparisons: they are compared again
+    /// @param isInLoop whether to give up with [TooLarge] instead of taking long
     /// @throws IOException if the directory cannot be listed: its files must not be treated as missing
-    ListedNames list(RelativePath path, Inode directory, Set<Inode> missing) throws IOException {
-        Map<Name, IndexRecord> recorded = new HashMap<>();
-        ListedNames listing =
-                new ListedNames(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (IndexRecord record : index.below(directory)) {
-            // Two files had the same name one after the other: one of them is gone.
-            if (recorded.put(record.diskName().name(), record) != null) {
-                listing.others().add(record.diskName().name());
-            }
-        }
-        FolderRoot.Look look = (item, stamp) -> {
-            IndexRecord record = item.isNameable() ? recorded.remove(item.name()) : null;
-            if (!item.isNameable()) {
-                listing.unnameable().add(item.rawName());
-            } else if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
-                listing.directories().add(item.name());
-            } else if (record == null
-                    ? !rules.isIgnored(path.child(item.name()), false)
-                    : stamp == null
-                            || missing.contains(record.inode())
-                            || !isSame(record, stamp)
-                            || owners.mayMissLists(root, path.child(item.name()), record.stamp())) {
-                if (stamp != null && isNewOrInPlace(stamp, new DiskName(directory, item.name()))) {
-                    listing.files().add(new Walk.ListedFile(item.name(), Closing.listed(stamp, path.depth() + 1)));
-                } else {
-                    listing.others().add(item.name());
-                }
-            }
-        };
+    ListedNames list(RelativePath path, Inode directory, boolean isInLoop) throws IOException {
+        OneListing listing = new OneListing(this, path, directory, isInLoop);
         try {
-            root.look(path, look);
-        } catch (FolderException refused) {
-            switch (refused.errno()) {
-                case NOT_FOUND, NOT_DIRECTORY, LOOP -> {
-                    // The directory is gone, with everything in it.
+            return listing.read();
+        } catch (IOException | TooLarge failed) {
+            listing.names.clear();
+            throw failed;
+        }
+    }
+
+    /// One listing. The records of a small directory are read at once, those of a large one name by name.
+    private static final class OneListing {
+        private final DirectoryLister lister;
+        private final RelativePath path;
+        private final Inode directory;
+        private final boolean isInLoop;
+        private final int smallMax;
+        private final PendingNames names;
+        /// The records of a small directory whose names were not found yet.
+        private final Map<Name, IndexRecord> unseen = new HashMap<>();
+
+        private boolean isLarge;
+        /// For a large directory, the sum of the hashes of those names. It is 0 if there are none.
+        private long unseenSum;
+
+        private long items;
+        private Optional<Bytes> unnameable = Optional.empty();
+
+        private OneListing(DirectoryLister lister, RelativePath path, Inode directory, boolean isInLoop) {
+            this.lister = lister;
+            this.path = path;
+            this.directory = directory;
+            this.isInLoop = isInLoop;
+            this.smallMax = lister.observation.bounds().filesMax() / 2;
+            this.names = new PendingNames(lister.observation.bounds());
+        }
+
+        private ListedNames read() throws IOException {
+            readRecords();
+            try {
+                lister.root.look(path, this::take);
+            } catch (FolderException refused) {
+                // The directory may be gone, with everything in it.
+                if (!isGone(refused)) {
+                    throw refused;
                 }
-                default -> throw refused;
+            }
+            unseen.keySet().forEach(names::addOther);
+            if (unseenSum != 0) {
+                addGone();
+            }
+            return new ListedNames(names, unnameable);
+        }
+
+        private void readRecords() {
+            lister.index.below(directory, record -> {
+                // Two files had the same name one after the other: one of them is gone.
+                if (unseen.put(record.diskName().name(), record) != null) {
+                    names.addOther(record.diskName().name());
+                }
+                return unseen.size() <= smallMax;
+            });
+            isLarge = unseen.size() > smallMax;
+            if (isLarge && isInLoop) {
+                throw new TooLarge();
+            }
+            if (isLarge) {
+                unseen.clear();
+                lister.index.namesBelow(directory, name -> unseenSum += hash(name));
             }
         }
-        listing.others().addAll(recorded.keySet());
-        return listing;
+
+        private void take(DirectoryItem item, @Nullable Stamp stamp) {
+            if (isInLoop && ++items > smallMax) {
+                throw new TooLarge();
+            }
+            if (!item.isNameable()) {
+                unnameable = Optional.of(item.rawName());
+                return;
+            }
+            Name name = item.name();
+            IndexRecord record = takeRecord(name);
+            if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
+                names.addDirectory(name);
+            } else if (lister.mayDiffer(path.child(name), record, stamp)) {
+                if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {
+                    names.addFile(name, Closing.listed(stamp, path.depth() + 1));
+                } else {
+                    names.addOther(name);
+                }
+            }
+        }
+
+        private @Nullable IndexRecord takeRecord(Name name) {
+            if (!isLarge) {
+                return unseen.remove(name);
+            }
+            IndexRecord record = lister.index.storedAt(new DiskName(directory, name));
+            unseenSum -= record == null ? 0 : hash(name);
+            return record;
+        }
+
+        private void addGone() throws IOException {
+            try (var _ = lister.root.stay()) {
+                for (Cursor<IndexRecord> records = lister.index.children(directory); records.hasNext(); ) {
+                    Name name = records.next().diskName().name();
+                    if (!exists(name)) {
+                        names.addOther(name);
+                    }
+                }
+            }
+        }
+
+        private boolean exists(Name name) throws FolderException {
+            try {
+                return lister.root.stat(path.child(name)) != null;
+            } catch (FolderException refused) {
+                if (isGone(refused)) {
+                    return false;
+                }
+                throw refused;
+            }
+        }
+
+        private static boolean isGone(FolderException refused) {
+            return switch (refused.errno()) {
+                case NOT_FOUND, NOT_DIRECTORY, LOOP -> true;
+                default -> false;
+            };
+        }
+
+        private static long hash(Name name) {
+            return Digest.of(name.bytes()).bytes().buffer().getLong();
+        }
+    }
+
+    private boolean mayDiffer(RelativePath path, @Nullable IndexRecord record, @Nullable Stamp stamp) {
+        return record == null
+                ? !rules.isIgnored(path, false)
+                : stamp == null
+                        || observation.isMissing(record.inode())
+                        || !isSame(record, stamp)
+                        || owners.mayMissLists(root, path, record.stamp());
     }
 
     private boolean isNewOrInPlace(Stamp stamp, DiskName diskName) {
@@ -109,31 +212,23 @@ record DirectoryLister(
         return isSame;
     }
 
-    /// The names to compare in a directory: those from its listing, and those that differed before. A file that was
-    /// read and has not changed since is left out.
-    Walk.Children toCompare(ListedNames listing, Inode directory) {
-        Map<Name, Item> differing = new HashMap<>();
-        observation.differingIn(directory).stream()
-                .map(observation::item)
-                .filter(Objects::nonNull)
-                .forEach(item -> differing.put(item.diskName().name(), item));
-        Deque<Walk.ListedFile> files = new ArrayDeque<>();
-        listing.files().sort(Comparator.comparing(Walk.ListedFile::closing).thenComparing(Walk.ListedFile::name));
-        for (Walk.ListedFile file : listing.files()) {
-            if (!isReadAs(differing.remove(file.name()), file.closing())) {
-                files.add(file);
+    /// Adds the names that differed before to those from the listing of a directory. A file that was read and has not
+    /// changed since is left out.
+    PendingNames toCompare(PendingNames names, Inode directory) {
+        for (Inode inode : observation.differingIn(directory)) {
+            Item item = observation.item(inode);
+            Closing listed = item == null ? null : names.closing(item.diskName().name());
+            if (item != null && listed == null) {
+                names.addOther(item.diskName().name());
+            } else if (item != null && listed != null && isReadAs(item, listed)) {
+                names.removeFile(item.diskName().name());
             }
         }
-        TreeSet<Name> others = new TreeSet<>(listing.others());
-        others.addAll(differing.keySet());
-        TreeSet<Name> directories = new TreeSet<>(listing.directories());
-        others.removeAll(directories);
-        return new Walk.Children(new ArrayDeque<>(others), files, directories);
+        return names;
     }
 
-    private boolean isReadAs(@Nullable Item known, Closing listed) {
-        return known != null
-                && known.isRead()
+    private boolean isReadAs(Item known, Closing listed) {
+        return known.isRead()
                 && known.isSettled()
                 && !known.isOpen()
                 && known.stamp().ctimeNanos() == listed.timeNanos()

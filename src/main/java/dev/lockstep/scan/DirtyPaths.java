@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every path keeps the sequence number of its first hint; barriers wait for these numbers.
 public final class DirtyPaths {
+    /// Beyond this, hints stay in their queue.
+    static final int PATHS_MAX = 20_000;
+
     public static final long SETTLE_NANOS = 200_000_000;
     public static final long SETTLE_LONGEST_NANOS = 2_000_000_000;
     /// An upload over a bad line may pause for some seconds.

@@ -85,6 +85,11 @@ public final class FolderRules implements IgnoredPaths {
         }
     }
 
+    /// Whether other files may be ignored below a directory after its rename.
+    boolean dependOn(RelativePath from, RelativePath to) {
+        return rules.isAnyAnchored() || rules.isIgnored(from, true) || rules.isIgnored(to, true);
+    }
+
     public GeneratedFiles generated() {
         return generated;
     }

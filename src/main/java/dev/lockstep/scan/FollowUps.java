@@ -75,7 +75,10 @@ final class FollowUps {
             }
             case ScanResult.Unreadable(String reason) -> {
                 listings.unreadable().put(path, reason);
-                dirty.later(path, sequence, nowNanos, UNREADABLE_RETRY_NANOS, Use.NONE);
+                // With very many of them, the next scan of the folder tries again.
+                if (dirty.size() < DirtyPaths.PATHS_MAX / 2) {
+                    dirty.later(path, sequence, nowNanos, UNREADABLE_RETRY_NANOS, Use.NONE);
+                }
             }
         }
     }

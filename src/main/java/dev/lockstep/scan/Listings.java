@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /// Lists the directories that the [Walk] reaches, and hands it their names. Owned by the control loop.
@@ -20,6 +19,7 @@ final class Listings {
     private final Walk walk;
     private final Background background;
     private final Consumer<RelativePath> listed;
+    private final Consumer<Walk.Visit> entered;
     private final Problems unsupported = new Problems();
     private final Problems unreadable = new Problems();
     private final List<Reached> toList = new ArrayList<>();
@@ -30,7 +30,14 @@ final class Listings {
     private record Listed(Reached directory, Optional<ListedNames> listing) {}
 
     /// @param listed takes each directory that a scan lists without a hint; called by any thread
-    Listings(DirectoryLister lister, Walk walk, Background background, Consumer<RelativePath> listed) {
+    /// @param entered takes each visit of a directory after its listing
+    Listings(
+            DirectoryLister lister,
+            Walk walk,
+            Background background,
+            Consumer<RelativePath> listed,
+            Consumer<Walk.Visit> entered) {
+        this.entered = entered;
         this.lister = lister;
         this.walk = walk;
         this.background = background;
@@ -63,31 +70,40 @@ final class Listings {
 
     private void listAll(Cause cause) {
         List<Reached> directories = List.copyOf(toList);
-        Set<Inode> missing = lister.observation().missing();
+
         toList.clear();
         if (cause == Cause.SCAN) {
             // A scan finds few changes in many files, so it lists them outside the loop.
             background.run(
                     () -> {
                         directories.forEach(one -> listed.accept(one.visit().path()));
-                        return list(directories, missing);
+                        return list(directories, false);
                     },
                     this::enter);
         } else {
-            enter(list(directories, missing));
+            directories.forEach(this::listAtOnce);
+        }
+    }
+
+    /// Only a large directory is listed outside the loop.
+    private void listAtOnce(Reached directory) {
+        try {
+            enter(list(List.of(directory), true));
+        } catch (DirectoryLister.TooLarge large) {
+            background.run(() -> list(List.of(directory), false), this::enter);
         }
     }
 
     /// Any thread.
-    private List<Listed> list(List<Reached> directories, Set<Inode> missing) {
+    private List<Listed> list(List<Reached> directories, boolean isInLoop) {
         return directories.stream()
-                .map(one -> new Listed(one, list(one.visit().path(), one.inode(), missing)))
+                .map(one -> new Listed(one, list(one.visit().path(), one.inode(), isInLoop)))
                 .toList();
     }
 
-    private Optional<ListedNames> list(RelativePath path, Inode directory, Set<Inode> missing) {
+    private Optional<ListedNames> list(RelativePath path, Inode directory, boolean isInLoop) {
         try {
-            ListedNames listing = lister.list(path, directory, missing);
+            ListedNames listing = lister.list(path, directory, isInLoop);
             unreadable.clear(path);
             return Optional.of(listing);
         } catch (IOException refused) {
@@ -102,9 +118,13 @@ final class Listings {
 
     private void enter(Walk.Visit visit, Inode directory, Optional<ListedNames> listing) {
         RelativePath path = visit.path();
-        walk.enter(visit, listing.map(one -> lister.toCompare(one, directory)).orElseGet(Walk.Children::none));
-        listing.map(ListedNames::unnameable)
-                .orElse(List.of())
-                .forEach(name -> unsupported.put(path, "holds a name that cannot be replicated: " + Escaped.of(name)));
+        entered.accept(visit);
+        walk.enter(
+                visit,
+                listing.map(one -> lister.toCompare(one.names(), directory))
+                        .orElseGet(() -> new PendingNames(lister.observation().bounds())));
+        listing.flatMap(ListedNames::unnameable)
+                .ifPresent(
+                        name -> unsupported.put(path, "holds a name that cannot be replicated: " + Escaped.of(name)));
     }
 }

@@ -1,14 +1,12 @@
 package dev.lockstep.scan;
 
-import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.Inode;
+import dev.lockstep.index.SpillingSet;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.watch.Hint;
-import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Judges files that a scan does not find. They may have been moved, or deleted by somebody, with events that are still
 /// on their way; only the others count for the [DeletionGuard]. Owned by the control loop.
@@ -16,7 +14,7 @@ final class MissingFiles {
     /// Waits no longer for events: in some folders files go missing all the time.
     private static final long AWAITING_NANOS_MAX = 100_000_000;
 
-    private final FolderRoot root;
+    private final ObservedFolder folder;
     private final Hints hints;
     private final Observation observation;
     private final DeletionGuard guard;
@@ -26,10 +24,12 @@ final class MissingFiles {
     private final Consumer<Hint> take;
 
     /// Recorded files that a scan of the folder found missing without an event.
-    private final Set<Inode> missed = new HashSet<>();
+    private final SpillingSet<Inode> missed;
     /// While [#wasUnwatched], the missing files that had an event or were judged before. All others count, whichever
     /// comparison has found them missing: it may have come before the scan.
-    private final Set<Inode> explained = new HashSet<>();
+    private final SpillingSet<Inode> explained;
+    /// Null unless the missing files are being counted after a scan.
+    private @Nullable MissingCount counting;
 
     private boolean isFolderScanned;
     /// Whether events are outstanding.
@@ -51,7 +51,9 @@ final class MissingFiles {
             LongSupplier clock,
             Consumer<Runnable> drain,
             Consumer<Hint> take) {
-        this.root = folder.root();
+        this.folder = folder;
+        this.missed = folder.observation().bounds().inodes();
+        this.explained = folder.observation().bounds().inodes();
         this.hints = hints;
         this.observation = folder.observation();
         this.guard = folder.guard();
@@ -63,7 +65,7 @@ final class MissingFiles {
 
     void unwatched() {
         if (!wasUnwatched) {
-            explained.addAll(observation.missing());
+            observation.missing().forEachRemaining(explained::add);
         }
         wasUnwatched = true;
     }
@@ -83,6 +85,7 @@ final class MissingFiles {
 
     void folderScanBegins() {
         isFolderScanned = true;
+        counting = null;
     }
 
     /// A scan has not found a file that had no event.
@@ -93,7 +96,9 @@ final class MissingFiles {
     /// An event explains why a file is missing.
     void deleted(RelativePath path) {
         Inode file = wasUnwatched || !missed.isEmpty() ? observation.recordedAt(path) : null;
-        missed.remove(file);
+        if (file != null) {
+            missed.remove(file);
+        }
         if (wasUnwatched && file != null) {
             explained.add(file);
         }
@@ -102,7 +107,8 @@ final class MissingFiles {
     /// Requests the outstanding events if a file is missing, because it may have been moved. Also requests them after
     /// a scan, which may be ahead of the events of a large deletion.
     void step() {
-        boolean isScanned = isFolderScanned && !walk.isUnderWay();
+        count();
+        boolean isScanned = isFolderScanned && !walk.isUnderWay() && !isCounting();
         if (!isAwaiting && (observation.takeMissed() || isScanned)) {
             isAwaiting = true;
             drain.accept(() -> eventsArrived(isScanned));
@@ -131,13 +137,23 @@ final class MissingFiles {
             // The files were deleted while the folder was watched, but the events were lost.
             missed.clear();
         }
-        for (Inode file : wasUnwatched ? observation.missing() : Set.<Inode>of()) {
-            if (explained.add(file)) {
-                missed.addAll(observation.withoutSuccessor(file, this::exists));
-            }
+        counting = new MissingCount(folder, missed, explained, wasUnwatched);
+        count();
+    }
+
+    boolean isCounting() {
+        return counting != null;
+    }
+
+    private void count() {
+        if (counting != null) {
+            counting.step().ifPresent(this::counted);
         }
-        missed.removeIf(inode -> !observation.isLost(inode));
-        guard.scanned(observation.countWithAllBelow(missed));
+    }
+
+    private void counted(long gone) {
+        counting = null;
+        guard.scanned(gone);
         if (guard.missing() == 0) {
             missed.clear();
         }
@@ -145,14 +161,6 @@ final class MissingFiles {
         wasUnwatched &= walk.isUnderWay();
         if (!wasUnwatched) {
             explained.clear();
-        }
-    }
-
-    private boolean exists(RelativePath path) {
-        try {
-            return root.stat(path) != null;
-        } catch (IOException unreadable) {
-            return false;
         }
     }
 }

@@ -20,11 +20,12 @@ public record ObservedFolder(
         ProposedFiles undecided) {
 
     /// @param dirty receives the files whose observation changes
-    public static ObservedFolder of(FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty) {
+    public static ObservedFolder of(
+            FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty, HeapBounds bounds) {
         return new ObservedFolder(
                 root,
                 index,
-                new Observation(index, dirty.files()),
+                new Observation(index, dirty.files(), bounds),
                 owners,
                 new FolderRules(root),
                 new DeletionGuard(root, index),

@@ -1,60 +1,44 @@
 package dev.lockstep.scan;
 
-import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.FolderScanner.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Visits all paths of subtrees, a directory before its children. Memory grows with the number of names in the
-/// open directories. Owned by the control loop.
+/// Visits all paths of subtrees, a directory before its children. Owned by the control loop.
 final class Walk {
     static final int LISTED_MAX = 128;
+    static final int ALL_LEVELS = Integer.MAX_VALUE;
     private static final int MADE_MAX = 4096;
 
     /// @param sequence of the hint that caused the visit
     /// @param closing  of a regular file that can wait for its turn; null for other paths
+    /// @param levels   how far it goes below the path: 0 for the path alone, 1 for its children, or [#ALL_LEVELS]
     record Visit(
             RelativePath path,
             long sequence,
             Cause cause,
-            @Nullable Closing closing) {
+            @Nullable Closing closing,
+            int levels) {
         Visit(RelativePath path, long sequence, Cause cause) {
-            this(path, sequence, cause, null);
+            this(path, sequence, cause, null, ALL_LEVELS);
         }
     }
 
-    /// A regular file that is new, or was changed in place.
-    record ListedFile(Name name, Closing closing) {}
-
-    /// The names in a directory that are still to be visited, in the order of the components. Directories come last:
-    /// changes need not wait until all subdirectories are compared.
-    record Children(Deque<Name> others, Deque<ListedFile> files, SequencedSet<Name> directories) {
-        static Children none() {
-            return new Children(new ArrayDeque<>(), new ArrayDeque<>(), new LinkedHashSet<>());
-        }
-
-        boolean isEmpty() {
-            return others.isEmpty() && files.isEmpty() && directories.isEmpty();
-        }
-    }
-
-    private record Level(Visit directory, Children children) {
+    private record Level(Visit directory, PendingNames children) {
         /// Whether a path is left that is `top`, below it or above it.
         boolean reaches(RelativePath top) {
             RelativePath path = directory.path();
             return path.startsWith(top)
                     ? !children.isEmpty()
-                    : top.startsWith(path)
-                            && children.directories().contains(top.names().get(path.depth()));
+                    : top.startsWith(path) && children.hasDirectory(top.names().get(path.depth()));
         }
 
         /// Whether `top`, or a path above it, is left and was not listed as a directory.
@@ -63,14 +47,15 @@ final class Walk {
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
                 return false;
             }
-            Name name = top.names().get(path.depth());
-            return children.others().contains(name)
-                    || children.files().stream().anyMatch(file -> file.name().equals(name));
+            return children.hasFile(top.names().get(path.depth()));
         }
     }
 
     private final Set<RelativePath> made = new HashSet<>();
     private final Deque<Visit> subtrees = new ArrayDeque<>();
+    /// The causes of the visits of the whole folder among them.
+    private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
+
     private final Deque<Level> open = new ArrayDeque<>();
     /// Directories that are being listed.
     private final List<Visit> listed = new ArrayList<>();
@@ -93,9 +78,17 @@ final class Walk {
         made.clear();
     }
 
-    /// Queues a path and everything below it.
+    /// Queues a path and the paths below it. A visit of the whole folder that has not begun serves later hints, too.
     void add(Visit subtree) {
-        subtrees.addLast(subtree);
+        boolean isWhole = subtree.path().isRoot() && subtree.levels() == ALL_LEVELS;
+        if (!isWhole || queuedWhole.add(subtree.cause())) {
+            subtrees.addLast(subtree);
+        }
+    }
+
+    /// The number of paths that are queued, being listed or open.
+    int size() {
+        return subtrees.size() + listed.size() + open.size();
     }
 
     /// A directory is being listed; call [#enter] afterwards.
@@ -104,7 +97,7 @@ final class Walk {
     }
 
     /// Visits the children of a directory next.
-    void enter(Visit directory, Children children) {
+    void enter(Visit directory, PendingNames children) {
         listed.remove(directory);
         open.addFirst(new Level(directory, children));
     }
@@ -121,7 +114,7 @@ final class Walk {
 
     boolean hasNext() {
         while (!open.isEmpty() && open.getFirst().children().isEmpty()) {
-            open.removeFirst();
+            open.removeFirst().children().clear();
         }
         return listed.size() < LISTED_MAX && (!open.isEmpty() || !subtrees.isEmpty());
     }
@@ -129,19 +122,20 @@ final class Walk {
     /// Call this only if [#hasNext()].
     Visit next() {
         if (open.isEmpty()) {
-            return subtrees.removeFirst();
+            Visit top = subtrees.removeFirst();
+            if (top.path().isRoot() && top.levels() == ALL_LEVELS) {
+                queuedWhole.remove(top.cause());
+            }
+            return top;
         }
         Visit directory = open.getFirst().directory();
-        Children children = open.getFirst().children();
-        Cause cause = directory.cause() == Cause.SCAN ? Cause.SCAN : Cause.LISTED;
-        if (children.others().isEmpty() && !children.files().isEmpty()) {
-            ListedFile file = children.files().removeFirst();
-            return new Visit(directory.path().child(file.name()), directory.sequence(), cause, file.closing());
-        }
-        Name name = children.others().isEmpty()
-                ? children.directories().removeFirst()
-                : children.others().removeFirst();
-        return new Visit(directory.path().child(name), directory.sequence(), cause);
+        PendingNames.Next next = open.getFirst().children().next();
+        return new Visit(
+                directory.path().child(next.name()),
+                directory.sequence(),
+                directory.cause() == Cause.SCAN ? Cause.SCAN : Cause.LISTED,
+                next.closing(),
+                directory.levels() == ALL_LEVELS ? ALL_LEVELS : 0);
     }
 
     /// The oldest hint whose visits may still reach the subtree; [Long#MAX_VALUE] if there is none.

@@ -68,9 +68,20 @@ final class WatchTree {
     synchronized void put(RelativePath path, int watch) {
         Watched node = byWatch.computeIfAbsent(watch, Watched::new);
         List.copyOf(node.children.values()).forEach(this::leave);
-        if (path.isRoot()) {
-            return;
+        if (!path.isRoot()) {
+            attach(node, path);
         }
+    }
+
+    /// Records that a watched directory is at `path` now, with everything below it.
+    ///
+    /// @return false if the watch is unknown, or if the tree has no place for it
+    synchronized boolean move(int watch, RelativePath path) {
+        Watched node = byWatch.get(watch);
+        return node != null && watch != root.watch && attach(node, path);
+    }
+
+    private boolean attach(Watched node, RelativePath path) {
         leave(node);
         leave(path);
         Watched parent = find(path.parent());
@@ -80,6 +91,7 @@ final class WatchTree {
             node.name = path.name();
             adrift.remove(node);
         }
+        return parent != null;
     }
 
     /// Records that there is no directory at `path`.

@@ -1,5 +1,6 @@
 package dev.lockstep.index;
 
+import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -17,10 +18,10 @@ public final class MemoryIndexStore implements IndexStore {
     }
 
     @Override
-    public void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+    public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
         TreeMap<Bytes, byte[]> seen;
         synchronized (this) {
-            seen = new TreeMap<>(map.tailMap(Bytes.wrap(prefix), true));
+            seen = new TreeMap<>(map.tailMap(Bytes.wrap(first), true));
         }
         for (var record : seen.entrySet()) {
             byte[] key = record.getKey().unsafeArray();

@@ -19,6 +19,7 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.Revision;
 import dev.lockstep.reconcile.Reconciler.DirtySet;
 import dev.lockstep.scan.Background;
+import dev.lockstep.scan.HeapBounds;
 import dev.lockstep.scan.Observation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,9 +126,10 @@ final class SyncPointsTest {
         inline.add(digest, bytes, 1);
         inline.placed(digest, solo.index.byContent(digest, 1).getFirst().inode());
         DirtySet dirty = new DirtySet();
+        HeapBounds bounds = new HeapBounds(solo.index.openWorkspace(), 8192, 8192);
         Backlog backlog = new Backlog(
-                solo.catalog, solo.index, new Observation(solo.index, dirty.files()), dirty, System::nanoTime);
-        backlog.found(new DirtySet());
+                solo.catalog, solo.index, new Observation(solo.index, dirty.files(), bounds), dirty, System::nanoTime);
+        backlog.found(new Differences.Page(List.of(), List.of(), List.of(), true));
         backlog.touched(Set.of(solo.index.byContent(digest, 1).getFirst().id()), 1, Optional.empty());
         backlog.handled(1);
         Background here = new Background(Runnable::run, Runnable::run);

@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.index.IndexStore;
+import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.RelativePath;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -23,8 +24,8 @@ final class DyingIndexStore implements IndexStore {
     }
 
     @Override
-    public void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
-        records.scan(prefix, visitor);
+    public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
+        records.scan(prefix, first, visitor);
     }
 
     @Override

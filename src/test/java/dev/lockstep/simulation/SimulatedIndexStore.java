@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.index.IndexStore;
+import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,10 +24,10 @@ final class SimulatedIndexStore implements IndexStore {
     }
 
     @Override
-    public void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+    public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
         List<Map.Entry<Bytes, byte[]>> seen = new ArrayList<>();
         for (Map.Entry<Bytes, byte[]> record :
-                map.tailMap(Bytes.wrap(prefix), true).entrySet()) {
+                map.tailMap(Bytes.wrap(first), true).entrySet()) {
             byte[] key = record.getKey().unsafeArray();
             if (key.length < prefix.length || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
                 break;

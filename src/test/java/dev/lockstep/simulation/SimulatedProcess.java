@@ -163,7 +163,10 @@ final class SimulatedProcess {
                 new FolderReplica.Watching(
                         () -> watch().drain(), directory -> {}, directory -> watch().watchEmpty(directory)),
                 new FolderReplica.Thresholds(
-                        simulation.wholeTreeFilesMin(), simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)));
+                        simulation.wholeTreeFilesMin(),
+                        simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1),
+                        simulation.windowMax(),
+                        simulation.changesMax()));
     }
 
     private void applied(long logIndex) {

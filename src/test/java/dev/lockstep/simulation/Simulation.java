@@ -111,6 +111,14 @@ final class Simulation {
         return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
+    int windowMax() {
+        return Integer.getInteger("w", FolderReplica.Thresholds.USUAL.windowMax());
+    }
+
+    int changesMax() {
+        return Integer.getInteger("c", FolderReplica.Thresholds.USUAL.changesMax());
+    }
+
     boolean hasTwoSites() {
         return setting.hasTwoSites();
     }

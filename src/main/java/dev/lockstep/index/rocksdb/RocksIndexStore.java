@@ -170,12 +170,12 @@ public final class RocksIndexStore implements IndexStore {
     }
 
     @Override
-    public void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+    public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
         enter();
         try (Slice end = new Slice(after(prefix));
                 ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
                 RocksIterator records = db.newIterator(bounded)) {
-            for (records.seek(prefix); records.isValid(); records.next()) {
+            for (records.seek(first); records.isValid(); records.next()) {
                 requireOpen();
                 byte[] key = records.key();
                 boolean isBelow =
@@ -204,6 +204,18 @@ public final class RocksIndexStore implements IndexStore {
                 }
             }
             db.write(writeOptions, batch);
+        } catch (RocksDBException failure) {
+            throw failed("write", failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void clear(byte[] prefix) {
+        enter();
+        try {
+            db.deleteRange(writeOptions, prefix, after(prefix));
         } catch (RocksDBException failure) {
             throw failed("write", failure);
         } finally {
