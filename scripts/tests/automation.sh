@@ -146,7 +146,7 @@ done
 say "=== A changed setting"
 check "the run succeeds" play "${next[@]}" -e '{"lockstep_settings": {"history-age": "90d"}}' --limit server4
 check "it says that it has changed something" changed 4
-check "the setting is kept" inside 4 'grep -q "^history-age = .90d" /etc/lockstep/lockstep.toml && systemctl is-active --quiet lockstep'
+wait_for "the setting is kept" inside 4 'grep -q "^history-age = .90d" /etc/lockstep/lockstep.toml && systemctl is-active --quiet lockstep'
 
 say "=== cloud-init sets up a fifth server"
 deliver 5 "$(sed "/^#/!{s|SECRET|$(cat "$work/ansible/secret")|; s|URL|$url|; s|SHA256|$checksum|}" "$root/deploy/cloud-init.yaml")"

@@ -42,7 +42,8 @@
 
 # A node that is catching up is still starting. This waits without a time limit, and restarts nothing.
 - name: Wait until a starting node has caught up
-  ansible.builtin.command: systemctl start lockstep
+  # The systemd module takes a starting service for started, and would not wait.
+  ansible.builtin.command: systemctl start lockstep # noqa: command-instead-of-module
   changed_when: false
   when: lockstep_version is changed and lockstep_service.status.SubState == 'start'
 

@@ -31,6 +31,10 @@ public final class InstalledService {
             + "SecureBits,ProtectSystem,ProtectHome,ReadWritePaths,ReadOnlyPaths,InaccessiblePaths,PrivateTmp";
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
+
+    /// With a small folder the service is active within this time after its node answers.
+    private static final long CATCH_UP_SECONDS = 5;
+
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
     private static final Path INSTALLED = Path.of("/usr/lib/systemd/system", UNIT);
 
@@ -131,10 +135,10 @@ public final class InstalledService {
         }
     }
 
-    /// Restarts the service, and waits until it has started or its new process answers. The start includes catching up,
-    /// which may take hours. systemd continues it when `systemctl` is ended.
+    /// Restarts the service, and waits until it has started or its new process has answered for some seconds. The start
+    /// includes catching up, which may take hours. systemd continues it when `systemctl` is ended.
     ///
-    /// @return whether the node has answered
+    /// @return whether the node answers and is still starting
     private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         String before = invocation();
@@ -143,7 +147,9 @@ public final class InstalledService {
                 .start();
         try {
             while (!restart.waitFor(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (!invocation().equals(before) && answers.run()) {
+                if (!invocation().equals(before)
+                        && answers.run()
+                        && !restart.waitFor(CATCH_UP_SECONDS, TimeUnit.SECONDS)) {
                     return true;
                 }
             }
