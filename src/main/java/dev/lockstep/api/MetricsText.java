@@ -36,6 +36,7 @@ final class MetricsText {
             Members members,
             List<StageTime> times,
             Duration longestTask,
+            long streamFallbacks,
             List<FolderBoard.Row> folders)
             throws IOException {
         List<Figure> figures = figures(status);
@@ -55,6 +56,10 @@ final class MetricsText {
                 "lockstep_readers",
                 "Members that have the folder and never vote",
                 members.readers().size()));
+        figures.add(gauge(
+                "lockstep_stream_fallbacks",
+                "Transfers since the start that used calls because a stream failed",
+                streamFallbacks));
         for (FolderBoard.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag("lockstep_up", "1 while the node of this folder runs and answers", row.status() != null));

@@ -55,7 +55,13 @@ final class StateResources {
         NodeStatus status = node.status();
         call.text(
                 HttpServletResponse.SC_OK,
-                MetricsText.of(status, node.members(), node.stageTimes(), node.longestTask(), board.rows(status)));
+                MetricsText.of(
+                        status,
+                        node.members(),
+                        node.stageTimes(),
+                        node.longestTask(),
+                        node.streamFallbacks(),
+                        board.rows(status)));
     }
 
     private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds) {}

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ final class BatchSender implements AutoCloseable {
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
 
+    private final AtomicLong fallbacks = new AtomicLong();
     private final PeerStreamLink link;
     private final ContentStore store;
     private final long silenceNanos;
@@ -159,6 +161,11 @@ final class BatchSender implements AutoCloseable {
         }
     }
 
+    /// How many batches did not arrive, so that their contents were offered by calls.
+    long fallbacks() {
+        return fallbacks.get();
+    }
+
     /// Sends one batch after the other over one stream.
     private final class Sender {
         private final Peer peer;
@@ -196,6 +203,7 @@ final class BatchSender implements AutoCloseable {
                 Stream open = stream;
                 ship(open == null ? open() : open, next, buffer);
             } catch (IOException broken) {
+                fallbacks.incrementAndGet();
                 log.atDebug()
                         .addKeyValue("peer", peer.id)
                         .addKeyValue("cause", broken.toString())

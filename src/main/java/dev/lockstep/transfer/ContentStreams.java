@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ final class ContentStreams {
     private final BatchReceiver batches;
     private final SendPermits permits;
     private final Map<NodeId, Long> avoidedSinceNanos = new ConcurrentHashMap<>();
+    private final AtomicLong fallbacks = new AtomicLong();
 
     ContentStreams(PeerStreamLink link, ContentStore store, BatchReceiver batches, SendPermits permits) {
         this.link = link;
@@ -42,6 +44,7 @@ final class ContentStreams {
     RangeSource open(NodeId peer, Digest content, RangeSource calls) {
         Long avoidedSince = avoidedSinceNanos.get(peer);
         if (avoidedSince != null && System.nanoTime() - avoidedSince < AVOIDED_NANOS) {
+            fallbacks.incrementAndGet();
             return calls;
         }
         try {
@@ -50,12 +53,18 @@ final class ContentStreams {
             return new Streaming(stream, content, calls);
         } catch (IOException unreachable) {
             avoidedSinceNanos.put(peer, System.nanoTime());
-            logFallback(peer, unreachable);
+            noteFallback(peer, unreachable);
             return calls;
         }
     }
 
-    private static void logFallback(Object from, IOException cause) {
+    /// How often calls were used because a stream could not be opened or broke.
+    long fallbacks() {
+        return fallbacks.get();
+    }
+
+    private void noteFallback(Object from, IOException cause) {
+        fallbacks.incrementAndGet();
         log.atDebug()
                 .addKeyValue("from", from)
                 .addKeyValue("cause", cause.toString())
@@ -96,7 +105,7 @@ final class ContentStreams {
         }
     }
 
-    private static final class Streaming implements RangeSource {
+    private final class Streaming implements RangeSource {
         private final Stream stream;
         private final Digest content;
         private final RangeSource calls;
@@ -161,7 +170,7 @@ final class ContentStreams {
         private void fallBack(IOException cause) {
             isBroken = true;
             stream.close();
-            logFallback(content, cause);
+            noteFallback(content, cause);
         }
 
         @Override

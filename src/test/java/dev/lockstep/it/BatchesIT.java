@@ -13,11 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/// Files of medium size between servers that prove their keys.
+/// Files of medium and large size between servers that prove their keys.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @EnabledIf("dev.lockstep.it.Servers#arePossible")
 final class BatchesIT {
     private static final int FILES = 200;
+    private static final String METRICS = "exec 3<>/dev/tcp/127.0.0.1/9001;"
+            + " printf 'GET /metrics HTTP/1.0\\r\\nHost: 127.0.0.1:9001\\r\\n\\r\\n' >&3; cat <&3";
     private static final Pattern RECEIVED = Pattern.compile("batch received durable=\"(\\d+)\"");
     private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -31,6 +33,12 @@ final class BatchesIT {
             Servers.awaitSame(SOON, servers.server(1), servers.server(2), servers.server(3));
             assertThat(durableByBatch(servers.server(2)) + durableByBatch(servers.server(3)))
                     .isGreaterThanOrEqualTo(FILES);
+
+            Files.write(servers.server(1).folder().resolve("large"), large());
+            Servers.awaitSame(SOON, servers.server(1), servers.server(2), servers.server(3));
+            for (int number = 1; number <= 3; number++) {
+                assertThat(servers.server(number).shell(METRICS)).contains("\nlockstep_stream_fallbacks 0.0");
+            }
             save(servers.server(1).folder().resolve("second"));
             servers.connect(servers.server(3), false);
             save(servers.server(2).folder().resolve("third"));
@@ -48,6 +56,13 @@ final class BatchesIT {
                 .results()
                 .mapToInt(line -> Integer.parseInt(line.group(1)))
                 .sum();
+    }
+
+    /// Large enough for a stream of its own.
+    private static byte[] large() {
+        byte[] content = new byte[20 << 20];
+        new Random(1).nextBytes(content);
+        return content;
     }
 
     private static void save(Path directory) throws IOException {

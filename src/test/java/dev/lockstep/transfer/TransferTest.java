@@ -40,6 +40,7 @@ final class TransferTest {
     private final AtomicLong travelled = new AtomicLong();
     private long breaksAfter = Long.MAX_VALUE;
     private long streamBytesMax;
+    private long fallbacks;
     private String unknown = "";
     private Side here;
     private Side there;
@@ -116,12 +117,14 @@ final class TransferTest {
     void largeFileTravelsOverAStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
         assertThat(fetch(random(BYTES + 5))).isLessThan(Chunk.LENGTH_MAX);
+        assertThat(fallbacks).isZero();
     }
 
     @Test
     void callsGoOnWhereAStreamBreaksOff() throws IOException {
         streamBytesMax = BYTES / 2;
         assertThat(fetch(random(BYTES + 5))).isBetween((long) BYTES / 3, BYTES * 2L / 3);
+        assertThat(fallbacks).isOne();
     }
 
     @Test
@@ -201,6 +204,7 @@ final class TransferTest {
                         _ -> stream(source),
                         here)) {
             target.fetch(content, Optional.of(RelativePath.of("f"))).join();
+            fallbacks = target.streamFallbacks();
         }
         assertThat(Verified.isWhole(here.store, content)).isTrue();
         return travelled.get();

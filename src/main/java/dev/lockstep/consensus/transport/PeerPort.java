@@ -100,7 +100,7 @@ public final class PeerPort implements PeerCalls {
         this.book = book;
         this.gate = new Gate(self, build, key != null);
         this.tls = key == null ? null : PeerTls.of(key, gate);
-        this.streams = new PeerStreams(gate, book, key == null ? null : PeerTls.context(key, gate));
+        this.streams = new PeerStreams(gate, book, key == null ? null : new StreamEngines(key, gate));
         if (key != null) {
             MemberUri.resolveBy(book);
         }

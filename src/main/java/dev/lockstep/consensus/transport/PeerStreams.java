@@ -19,8 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
@@ -40,7 +38,7 @@ public final class PeerStreams implements AutoCloseable {
 
     private final Gate gate;
     private final AddressBook book;
-    private final @Nullable SSLContext tls;
+    private final @Nullable StreamEngines tls;
     private final NioEventLoopGroup accepting = group("peer-accept", 1);
     private final NioEventLoopGroup calls = group("peer-call", 0);
     private final Semaphore places = new Semaphore(ACCEPTED_MAX);
@@ -55,7 +53,7 @@ public final class PeerStreams implements AutoCloseable {
     }
 
     /// @param tls null in a cluster without keys
-    PeerStreams(Gate gate, AddressBook book, @Nullable SSLContext tls) {
+    PeerStreams(Gate gate, AddressBook book, @Nullable StreamEngines tls) {
         this.gate = gate;
         this.book = book;
         this.tls = tls;
@@ -89,7 +87,9 @@ public final class PeerStreams implements AutoCloseable {
             try (line) {
                 socket.configureBlocking(true);
                 line.write(ByteBuffer.wrap(new byte[] {SharedPort.MARK}));
-                service.serve(tls == null ? line : secured(line, tls, socket.getRemoteAddress()));
+                try (Stream stream = tls == null ? line : secured(line, tls, socket.getRemoteAddress())) {
+                    service.serve(stream);
+                }
             } catch (IOException broken) {
                 log.atDebug().addKeyValue("cause", broken.toString()).log("a stream ended");
             } finally {
@@ -99,13 +99,10 @@ public final class PeerStreams implements AutoCloseable {
         });
     }
 
-    private Stream secured(PlainStream line, SSLContext context, SocketAddress from) throws IOException {
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setNeedClientAuth(true);
+    private Stream secured(PlainStream line, StreamEngines engines, SocketAddress from) throws IOException {
         String host =
                 from instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
-        return new SecureStream(line, engine, session -> {
+        return new SecureStream(line, engines.called(), session -> {
             Caller caller = new Caller(Gate.store(session), host);
             try {
                 gate.requireAllowed(caller, "a stream");
@@ -148,16 +145,17 @@ public final class PeerStreams implements AutoCloseable {
         }
     }
 
-    private static SSLEngine engine(SSLContext context, Target peer) throws IOException {
+    private static SecureStream.Tls engine(StreamEngines engines, Target peer) throws IOException {
         StoreId store = peer.store().orElseThrow(() -> new IOException("a stream leads to a known member only"));
-        SSLEngine engine = context.createSSLEngine(store.value(), peer.address().port());
-        engine.setUseClientMode(true);
-        return engine;
+        return engines.calling(store.value(), peer.address().port());
     }
 
     @Override
     public void close() {
         accepted.forEach(Stream::close);
+        if (tls != null) {
+            tls.close();
+        }
         var _ = accepting.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         var _ = calls.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }

@@ -24,7 +24,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 /// belongs to a member, because a connection may outlive the membership of the node that opened it.
 public final class PeerTls {
     private static final String ALIAS = "node";
-    private static final String PROTOCOL = "TLSv1.3";
+    static final String PROTOCOL = "TLSv1.3";
 
     private PeerTls() {}
 
@@ -48,6 +48,14 @@ public final class PeerTls {
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every Java runtime has " + PROTOCOL, missing);
         }
+    }
+
+    static KeyManager keys(NodeKey key) {
+        return new OneKey(key);
+    }
+
+    static TrustManager trust(Gate gate) {
+        return new NamedKey(gate);
     }
 
     /// Always presents the only key of this node.
