@@ -53,7 +53,8 @@ public final class FolderCatchUp {
         if (reachedIndex.get() < wanted && await(replica.hasPlaced(wanted))) {
             reachedIndex.accumulateAndGet(wanted, Math::max);
         }
-        return reachedIndex.get() >= wanted;
+        // Missing files whose deletion is halted wait for an administrator, like entries that cannot be placed.
+        return reachedIndex.get() >= wanted || await(replica.status()).deletionsHalted() != null;
     }
 
     /// The timeout completes the future, so the control loop drops the request.

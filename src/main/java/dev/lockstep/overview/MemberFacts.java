@@ -110,7 +110,7 @@ record MemberFacts(
     }
 
     boolean isBehind(long committed) {
-        boolean isExplained = isFull() || isRefused() || isHalted();
+        boolean isExplained = isFull() || isRefused() || isHalted() || hasChangingFiles();
         long lag = Math.max(behind(committed), report.getToPlace());
         return isAnswering && !isExplained && lag > (busyMillis > LASTS_MILLIS ? LAG_MIN : LAG_MANY);
     }

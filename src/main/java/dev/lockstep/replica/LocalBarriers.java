@@ -155,7 +155,12 @@ final class LocalBarriers implements TurnTaker {
             left.removeIf(id -> !backlog.contains(id));
             reached = steps.passableIndex(handledIndex, left);
         }
-        return reached >= one.logIndex() && one.placed().complete(steps.refusals(one.logIndex(), left));
+        return reached >= one.logIndex() && one.placed().complete(refusals(one.logIndex(), left));
+    }
+
+    private List<Problem> refusals(long logIndex, Set<EntryId> left) {
+        return Stream.concat(steps.refusals(logIndex, left).stream(), steps.edits().obstacles(left).stream())
+                .toList();
     }
 
     /// Whether the change of a file is decided, or cannot be while deletions are halted.

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,6 +226,32 @@ final class ChangingFilesTest {
         assertThat(solo.catalog.<Boolean>read(view -> view.find(IMAGE).isEmpty()))
                 .isTrue();
         assertThat(solo.status().changing()).isEmpty();
+    }
+
+    @Test
+    void revisionThatWaitsForAListedFileIsListedAsUnplaceable() throws IOException {
+        start(LARGE);
+        writeDuringReads();
+        awaitListed();
+
+        solo.peerEdits("vm/disk.raw", "theirs");
+
+        assertThat(solo.answer(solo.replica().placed(solo.logIndex(), Set.of())))
+                .extracting(Problem::path)
+                .containsExactly(IMAGE);
+    }
+
+    @Test
+    void nodeThatStartsWithSuchAFileHasPlacedEverything() throws Exception {
+        start(LARGE);
+        solo.stop();
+        solo.launch();
+        writeDuringReads();
+        awaitListed();
+
+        assertThat(solo.answer(solo.replica().hasPlaced(solo.logIndex()))).isTrue();
+        assertThat(solo.answer(solo.replica().placed(solo.logIndex(), Set.of())))
+                .isEmpty();
     }
 
     @Test
