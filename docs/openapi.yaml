@@ -1829,7 +1829,7 @@ components:
       properties:
         deep: {type: boolean, description: Every node reads all its files}
         continue: {type: boolean, description: Waits for the reading that is under way}
-        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, an hour at most'}
+        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait for changes that are under way, an hour at most. Comparing a large folder takes additional time'}
     Verification:
       type: object
       properties:

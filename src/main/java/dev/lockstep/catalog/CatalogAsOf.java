@@ -3,32 +3,41 @@ package dev.lockstep.catalog;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.FirstInOrder;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The tree without its latest changes, or without those of one node. Takes about 50 bytes of memory for each line
+/// The tree without its latest changes, or without those of one node. Takes about 60 bytes of memory for each line
 /// of the journal since then, and reads the previous entries from the journal. Valid as long as the view that it
 /// was made from.
 public final class CatalogAsOf {
+    /// The earlier children of a directory that a listing has in memory at a time.
+    static final int CHILDREN_PART = 20_000;
+
     private final StoreView now;
     private final Lines lines;
     /// The first undone line of each entry, by entry.
     private final Pairs undone;
     /// The lines that have the previous state of a child of a directory, by directory, and by directory and name.
-    private final Pairs byParent = new Pairs();
-    private final Pairs byName = new Pairs();
+    private final Pairs byParent;
 
-    private final Pairs disputed = new Pairs();
+    private final Pairs byName;
+    private final Pairs disputed = new Pairs(0);
 
     private CatalogAsOf(StoreView now, long since, @Nullable NodeId node) {
         this.now = now;
-        this.lines = new Lines(now.records(), since, node);
-        this.undone = new Pairs();
+        int count = now.journalLines(since, Integer.MAX_VALUE);
+        this.lines = new Lines(now.records(), since, node, count);
+        this.undone = new Pairs(count);
+        this.byParent = new Pairs(count);
+        this.byName = new Pairs(count);
         if (node == null) {
             lines.byEntry.forEachGroup((entry, from, _) -> undone.add(entry, lines.byEntry.second(from)));
         } else {
@@ -159,12 +168,33 @@ public final class CatalogAsOf {
                 return;
             }
             long parent = from.buffer().getLong(1);
-            Overlay then = new Overlay(new Unchanged());
+            boolean[] continues = {true};
+            Bytes start = from;
+            while (continues[0] && start.compareTo(to) < 0) {
+                List<Map.Entry<Bytes, Bytes>> part = earlierChildren(parent, start, to);
+                Bytes end = part.size() > CHILDREN_PART ? part.getLast().getKey() : to;
+                Overlay then = new Overlay(new Unchanged());
+                part.forEach(child -> then.put(child.getKey(), child.getValue()));
+                then.scan(start, end, (key, id) -> {
+                    continues[0] = visitor.visit(key, id);
+                    return continues[0];
+                });
+                start = end;
+            }
+        }
+
+        /// The first records in the range of children that have an undone change; one more than a part has.
+        private List<Map.Entry<Bytes, Bytes>> earlierChildren(long parent, Bytes from, Bytes to) {
+            FirstInOrder<Map.Entry<Bytes, Bytes>> first =
+                    new FirstInOrder<>(Map.Entry.<Bytes, Bytes>comparingByKey(), CHILDREN_PART + 1);
             for (int i = byParent.firstOf(parent); i < byParent.size() && byParent.first(i) == parent; i++) {
                 Entry entry = RecordCodec.entry(required(before(byParent.second(i))));
-                then.put(Keys.child(CatalogName.of(entry)), Keys.value(entry.id()));
+                Bytes key = Keys.child(CatalogName.of(entry));
+                if (key.compareTo(from) >= 0 && key.compareTo(to) < 0) {
+                    first.add(Map.entry(key, Keys.value(entry.id())));
+                }
             }
-            then.scan(from, to, visitor);
+            return first.toList();
         }
     }
 
@@ -198,16 +228,23 @@ public final class CatalogAsOf {
 
     /// All lines of the journal after a log index.
     private static final class Lines {
-        private final Pairs byEntry = new Pairs();
-        private long[] logIndexes = new long[64];
-        private int[] numbers = new int[64];
+        private final Pairs byEntry;
+        private final long[] logIndexes;
+        private final int[] numbers;
         /// The directory before the change; -1 for a new entry.
-        private long[] parents = new long[64];
-        private long[] names = new long[64];
-        private boolean[] isOfNode = new boolean[64];
+        private final long[] parents;
+
+        private final long[] names;
+        private final boolean[] isOfNode;
         private int count;
 
-        private Lines(OrderedStore.Records records, long since, @Nullable NodeId node) {
+        private Lines(OrderedStore.Records records, long since, @Nullable NodeId node, int countMax) {
+            byEntry = new Pairs(countMax);
+            logIndexes = new long[countMax];
+            numbers = new int[countMax];
+            parents = new long[countMax];
+            names = new long[countMax];
+            isOfNode = new boolean[countMax];
             records.scan(Keys.journal(since + 1, 0), Keys.after(Keys.JOURNAL), (key, stored) -> {
                 JournalLine line = Journal.line(Keys.journalIndex(key), stored);
                 if (!line.what().isLoser()) {
@@ -219,14 +256,7 @@ public final class CatalogAsOf {
         }
 
         private void add(JournalLine line, @Nullable NodeId node) {
-            if (count == logIndexes.length) {
-                int more = count * 2;
-                logIndexes = Arrays.copyOf(logIndexes, more);
-                numbers = Arrays.copyOf(numbers, more);
-                parents = Arrays.copyOf(parents, more);
-                names = Arrays.copyOf(names, more);
-                isOfNode = Arrays.copyOf(isOfNode, more);
-            }
+
             boolean isSameCommit = count > 0 && logIndexes[count - 1] == line.logIndex();
             Optional<Entry> before = line.before();
             logIndexes[count] = line.logIndex();
@@ -249,8 +279,12 @@ public final class CatalogAsOf {
         private static final int SECOND_BITS = 24;
         private static final long FIRST_MAX = Long.MAX_VALUE >> SECOND_BITS;
 
-        private long[] pairs = new long[64];
+        private long[] pairs;
         private int size;
+
+        Pairs(int expected) {
+            pairs = new long[Math.max(1, expected)];
+        }
 
         /// Visits the pairs with the same first number.
         private interface PairVisitor {

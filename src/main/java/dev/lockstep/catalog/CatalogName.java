@@ -5,7 +5,7 @@ import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 
 /// A name in a directory of the catalog, taken or free.
-record CatalogName(EntryId parent, Name name) implements Comparable<CatalogName> {
+public record CatalogName(EntryId parent, Name name) implements Comparable<CatalogName> {
     static CatalogName of(Entry entry) {
         return new CatalogName(entry.parent(), entry.name());
     }

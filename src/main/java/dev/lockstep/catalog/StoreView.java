@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,14 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     public void forEachEntry(Consumer<Entry> action) {
         records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, stored) -> {
             action.accept(RecordCodec.entry(stored));
+            return true;
+        });
+    }
+
+    @Override
+    public void forEachName(BiConsumer<CatalogName, EntryId> action) {
+        records.scan(Keys.first(Keys.CHILD), Keys.after(Keys.CHILD), (key, id) -> {
+            action.accept(Keys.catalogName(key), Keys.id(id));
             return true;
         });
     }
@@ -257,6 +266,13 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     @Override
     public List<JournalLine> journal(long after, int limit) {
         return Journal.read(records, after, limit);
+    }
+
+    @Override
+    public int journalLines(long after, int limit) {
+        int[] lines = {0};
+        records.scan(Keys.journal(after + 1, 0), Keys.after(Keys.JOURNAL), (_, _) -> ++lines[0] < limit);
+        return lines[0];
     }
 
     @Override

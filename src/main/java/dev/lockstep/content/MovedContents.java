@@ -10,8 +10,8 @@ import dev.lockstep.folder.Stamp;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Moves staged or historic files to a directory that no rename leads to, such as one in another btrfs subvolume.
 /// Can be repeated after a kill.
@@ -22,26 +22,27 @@ public final class MovedContents {
 
     /// Durable on return. Does nothing if the source is missing.
     public static void move(FolderRoot from, RelativePath source, FolderRoot to, RelativePath target)
-            throws FolderException {
+            throws IOException {
         if (from.stat(source) == null) {
             return;
         }
-        List<RelativePath> copied = new ArrayList<>();
-        for (DirectoryItem item : from.list(source)) {
-            Stamp stamp = item.isNameable() ? from.stat(source.child(item.name())) : null;
+        from.forEachItem(source, item -> {
+            Stamp stamp = movable(from, source, item);
             if (stamp != null && stamp.kind() == Kind.FILE) {
                 copy(from, source.child(item.name()), stamp, to, target.child(item.name()));
-                copied.add(source.child(item.name()));
-            } else if (stamp != null && stamp.kind() == Kind.SYMLINK) {
+            } else if (stamp != null) {
                 to.unlinkIfThere(target.child(item.name()));
                 to.symlink(from.readlink(source.child(item.name())), target.child(item.name()));
-                copied.add(source.child(item.name()));
             }
-        }
+            return true;
+        });
         to.syncfs();
-        for (RelativePath old : copied) {
-            from.unlink(old);
-        }
+        from.forEachItem(source, item -> {
+            if (movable(from, source, item) != null && to.stat(target.child(item.name())) != null) {
+                from.unlink(source.child(item.name()));
+            }
+            return true;
+        });
         try {
             from.rmdir(source);
         } catch (FolderException refused) {
@@ -49,6 +50,13 @@ public final class MovedContents {
                 throw refused;
             }
         }
+    }
+
+    /// @return null unless the item is a file or a symlink
+    private static @Nullable Stamp movable(FolderRoot from, RelativePath source, DirectoryItem item)
+            throws FolderException {
+        Stamp stamp = item.isNameable() ? from.stat(source.child(item.name())) : null;
+        return stamp != null && (stamp.kind() == Kind.FILE || stamp.kind() == Kind.SYMLINK) ? stamp : null;
     }
 
     private static void copy(FolderRoot from, RelativePath source, Stamp stamp, FolderRoot to, RelativePath target)

@@ -13,10 +13,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +30,9 @@ public final class OldContents {
     private final RelativePath history;
     private final Prefixes prefixes;
     private final long openedNanos;
-    /// Contents that recently became history without having been in the folder, with the [System#nanoTime].
-    private final Map<Digest, Long> unplaced = new ConcurrentHashMap<>();
+    /// Contents that recently became history without having been in the folder, with the [System#nanoTime], oldest
+    /// first. Guarded by this object.
+    private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
         this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
@@ -40,13 +42,22 @@ public final class OldContents {
     }
 
     /// Call before a staged content becomes history.
-    void markUnplaced(Digest digest) {
+    synchronized void markUnplaced(Digest digest) {
+        forgetExpired();
+        unplaced.remove(digest);
         unplaced.put(digest, System.nanoTime());
+    }
+
+    private synchronized void forgetExpired() {
+        Iterator<Long> oldest = unplaced.values().iterator();
+        while (oldest.hasNext() && System.nanoTime() - oldest.next() > REMEMBERED_NANOS) {
+            oldest.remove();
+        }
     }
 
     /// Passes each old content once, in no order. One that is added or removed meanwhile may be left out.
     public void forEach(Consumer<OldContent> action) throws IOException {
-        unplaced.values().removeIf(atNanos -> System.nanoTime() - atNanos > REMEMBERED_NANOS);
+        forgetExpired();
         prefixes.forEach(action);
         try (var _ = state.stay()) {
             state.forEachItem(history, item -> {
@@ -60,7 +71,7 @@ public final class OldContents {
         }
     }
 
-    private OldContent content(Digest digest, Stamp stamp) {
+    private synchronized OldContent content(Digest digest, Stamp stamp) {
         boolean wasPlaced = stamp.ctimeNanos() >= openedNanos && !unplaced.containsKey(digest);
         return new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced);
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.content;
 
-import dev.lockstep.folder.DirectoryItem;
 import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
@@ -78,37 +77,35 @@ public final class UndoneUse {
     /// @param isExpired whether to remove a copy that was last written at this time, in nanoseconds since 1970
     /// @return the number of removed copies
     public long measure(LongPredicate isExpired) throws IOException {
-        Size found = new Size(0, 0);
-        long removed = 0;
+        Size[] found = {new Size(0, 0)};
+        long[] removed = {0};
         Deque<RelativePath> unread = new ArrayDeque<>(List.of(UndoneFiles.DIRECTORY));
         while (!unread.isEmpty() && !Thread.currentThread().isInterrupted()) {
             RelativePath directory = unread.pop();
-            for (DirectoryItem item : list(directory)) {
+            forEachIfThere(directory, item -> {
                 RelativePath path = directory.child(item.name());
                 Stamp stamp = state.stat(path);
                 if (stamp != null && stamp.kind() == Kind.DIRECTORY) {
                     unread.push(path);
                 } else if (stamp != null && isExpired.test(stamp.ctimeNanos()) && remove(path, stamp)) {
-                    removed++;
+                    removed[0]++;
                 } else if (stamp != null) {
-                    found = found.with(1, stamp.sizeBytes());
+                    found[0] = found[0].with(1, stamp.sizeBytes());
                 }
-            }
+                return true;
+            });
         }
-        size.set(found);
-        return removed;
+        size.set(found[0]);
+        return removed[0];
     }
 
-    private List<DirectoryItem> list(RelativePath directory) throws IOException {
+    private void forEachIfThere(RelativePath directory, FolderRoot.ItemVisitor visitor) throws IOException {
         try {
-            return state.list(directory).stream()
-                    .filter(DirectoryItem::isNameable)
-                    .toList();
+            state.forEachItem(directory, item -> !item.isNameable() || visitor.visit(item));
         } catch (FolderException refused) {
-            if (refused.errno() == Errno.NOT_FOUND) {
-                return List.of();
+            if (refused.errno() != Errno.NOT_FOUND) {
+                throw refused;
             }
-            throw refused;
         }
     }
 

@@ -86,6 +86,10 @@ public final class Edits {
         return new PathEdits(this, local);
     }
 
+    public ContentStore store() {
+        return store;
+    }
+
     public Restorer restorer() {
         return new Restorer(catalog, this);
     }

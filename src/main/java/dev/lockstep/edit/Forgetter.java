@@ -13,7 +13,6 @@ import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +21,8 @@ import java.util.concurrent.TimeoutException;
 /// Ends the replication of ignored paths. Every node keeps its files, and no longer synchronizes them.
 public final class Forgetter {
     private static final long RETRY_MILLIS = 50;
+    /// Changes that wait for their decision at a time.
+    private static final int CHANGES_MAX = 512;
 
     private final Catalog catalog;
     private final ReadPoint readPoint;
@@ -46,17 +47,27 @@ public final class Forgetter {
             throw new IOException("no rule in .lockstepignore names " + path + ": it would be replicated again");
         }
         long forgotten = 0;
-        while (true) {
-            List<Change> changes = catalog.walk(view -> releases(view, path));
-            if (changes.isEmpty()) {
-                return forgotten;
-            }
-            forgotten += propose(path, changes, deadline);
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("not all was decided in time; call it again");
+        for (Optional<ReleaseCursor> cursor = open(path); cursor.isPresent(); cursor = open(path)) {
+            for (List<Change> changes = next(cursor.get()); !changes.isEmpty(); changes = next(cursor.get())) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IOException("not all was decided in time; call it again");
+                }
+                forgotten += propose(path, changes, deadline);
             }
             Thread.sleep(RETRY_MILLIS);
         }
+        return forgotten;
+    }
+
+    /// @return empty if nothing is left to release
+    private Optional<ReleaseCursor> open(RelativePath path) {
+        return catalog.read(
+                view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));
+    }
+
+    private List<Change> next(ReleaseCursor cursor) {
+        return catalog.walk(view ->
+                rules(view).map(file -> cursor.next(view, file, CHANGES_MAX)).orElse(List.of()));
     }
 
     private long propose(RelativePath path, List<Change> changes, long deadline)
@@ -78,21 +89,8 @@ public final class Forgetter {
         return accepted;
     }
 
-    /// Releases a path and all entries below it, children before their directory.
-    private static List<Change> releases(Catalog.View view, RelativePath path) {
-        List<Change> changes = new ArrayList<>();
+    private static Optional<Content.File> rules(Catalog.View view) {
         Entry rules = view.child(EntryId.ROOT, Change.Release.RULES_FILE);
-        if (rules != null && rules.content() instanceof Content.File file) {
-            view.find(path).ifPresent(entry -> collect(view, entry, path, file, changes));
-        }
-        return changes;
-    }
-
-    private static void collect(
-            Catalog.View view, Entry entry, RelativePath path, Content.File rules, List<Change> changes) {
-        if (entry.content().isDirectory()) {
-            view.forEachChild(entry.id(), child -> collect(view, child, path.child(child.name()), rules, changes));
-        }
-        changes.add(new Change.Release(entry.id(), entry.revision(), Edits.entryPath(view, path), rules));
+        return rules != null && rules.content() instanceof Content.File file ? Optional.of(file) : Optional.empty();
     }
 }

@@ -13,6 +13,20 @@ public final class Escaped {
     private Escaped() {}
 
     public static String of(Bytes bytes) {
+        return isPlain(bytes) ? new String(bytes.unsafeArray(), StandardCharsets.ISO_8859_1) : decoded(bytes);
+    }
+
+    /// Printable ASCII without a backslash, as most names are. A search converts every name of the folder.
+    private static boolean isPlain(Bytes bytes) {
+        for (byte one : bytes.unsafeArray()) {
+            if (one < ' ' || one > '~' || one == '\\') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String decoded(Bytes bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes.unsafeArray());
         StringBuilder out = new StringBuilder(bytes.size());
         CharsetDecoder decoder = StandardCharsets.UTF_8

@@ -7,6 +7,7 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.Forgetter;
 import dev.lockstep.edit.Uploads;
+import dev.lockstep.query.PastTreeBudget;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.Rewinder;
@@ -22,7 +23,7 @@ public record Editing(
         OwnerAgreement owners,
         OwnerConversion conversion) {
 
-    static Editing of(Storage storage, Agreement agreement, Replication replication) {
+    static Editing of(Storage storage, Agreement agreement, Replication replication, PastTreeBudget pastTrees) {
         Catalog catalog = storage.catalog();
         ContentStore contents = storage.contents();
         FolderReplica replica = replication.replica();
@@ -40,7 +41,7 @@ public record Editing(
         return new Editing(
                 edits,
                 new Uploads(contents),
-                new Rewinder(catalog, readPoint, search, contents, replica, edits, isLastChangeKnown),
+                new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, pastTrees),
                 new Forgetter(catalog, readPoint, replica),
                 new OwnerAgreement(agreement.members(), catalog),
                 new OwnerConversion(catalog, storage.stores().index(), replica));

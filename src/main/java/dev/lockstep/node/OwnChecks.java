@@ -139,10 +139,18 @@ final class OwnChecks implements AutoCloseable {
         }
 
         @Override
-        public List<Digest> list() throws IOException {
-            return contents.old().after(null, Integer.MAX_VALUE).stream()
+        public List<Digest> list(@Nullable Digest after, int limit) throws IOException {
+            return contents.old().after(after, limit).stream()
                     .map(OldContent::digest)
                     .toList();
+        }
+
+        @Override
+        public long count(@Nullable Digest after) throws IOException {
+            long[] count = {0};
+            contents.old()
+                    .forEach(one -> count[0] += after == null || one.digest().compareTo(after) > 0 ? 1 : 0);
+            return count[0];
         }
 
         @Override

@@ -5,17 +5,21 @@ import dev.lockstep.query.Archives;
 import dev.lockstep.query.Changes;
 import dev.lockstep.query.FolderHistory;
 import dev.lockstep.query.LogProgress;
+import dev.lockstep.query.PastTreeBudget;
 import dev.lockstep.query.ReadPoint;
 /// Reads the catalog and the contents for people and programs.
 
-public record Queries(FolderHistory history, Archives archives, Changes changes, LogProgress progress) {
+public record Queries(
+        FolderHistory history, Archives archives, Changes changes, LogProgress progress, PastTreeBudget pastTrees) {
     static Queries of(Storage storage, Agreement agreement, Replication replication) {
         Catalog catalog = storage.catalog();
         ReadPoint readPoint = new ReadPoint(agreement.consensus(), catalog);
+        PastTreeBudget pastTrees = PastTreeBudget.ofHeap(Runtime.getRuntime().maxMemory());
         return new Queries(
-                new FolderHistory(catalog, readPoint, replication.search()),
+                new FolderHistory(catalog, readPoint, replication.search(), pastTrees),
                 new Archives(catalog, readPoint, replication.search(), storage.contents()),
                 new Changes(catalog, readPoint, agreement.progress(), replication.replica()),
-                agreement.progress());
+                agreement.progress(),
+                pastTrees);
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.node;
 
+import dev.lockstep.catalog.Catalog;
 import dev.lockstep.cluster.Members;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.index.FolderIndex;
@@ -40,7 +41,11 @@ public final class Verification {
                 run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
         this.folders = new FolderComparison(
-                barrier, run.terms().isWitness() ? audit::catalogOnly : audit::tree, deepVerify, questions);
+                barrier,
+                run.terms().isWitness() ? audit::catalogOnly : audit::tree,
+                () -> storage.catalog().read(Catalog.View::entries),
+                deepVerify,
+                questions);
         this.catalogs = agreement.comparison();
         this.trace = new EditTrace(run.node(), replica, questions, InstantSource.system());
         this.own = new OwnChecks(

@@ -261,6 +261,7 @@ public final class Changes {
     }
 
     private Set<EntryId> lacking(Set<EntryId> entries, long logIndex) throws InterruptedException {
-        return Futures.tryAwait(replica.lacking(entries, logIndex), ANSWER_MAX).orElse(entries);
+        return Futures.awaitOrCancel(replica.lacking(entries, logIndex), ANSWER_MAX)
+                .orElse(entries);
     }
 }

@@ -42,8 +42,10 @@ public final class FolderHistory {
     private final Catalog catalog;
     private final ReadPoint readPoint;
     private final ContentSearch search;
+    private final PastTreeBudget budget;
 
-    public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search) {
+    public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search, PastTreeBudget budget) {
+        this.budget = budget;
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
@@ -245,9 +247,14 @@ public final class FolderHistory {
             if (at < view.journalSince()) {
                 return new ReadResult.Gone<>(Changes.unknown(view));
             }
-            return at > view.appliedIndex()
-                    ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
-                    : reader.apply(view.before(at, null).view());
+            if (at > view.appliedIndex()) {
+                return new ReadResult.Missing<>("the log has not reached index " + at + " yet");
+            }
+            try (PastTreeBudget.Allowance memory = budget.reserve(view, at)) {
+                return memory.refusal().isPresent()
+                        ? new ReadResult.Unfit<>(memory.refusal().get())
+                        : reader.apply(view.before(at, null).view());
+            }
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.query;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.CatalogName;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -31,7 +33,9 @@ public final class NameSearch {
             .thenComparing(Match::name)
             .thenComparingLong(match -> match instanceof Match.Deleted deleted
                     ? -deleted.end().revision().logIndex()
-                    : 0L);
+                    : 0L)
+            .thenComparingLong(match ->
+                    match instanceof Match.Existing existing ? existing.entry().value() : 0L);
     private static final int DIRECTORIES_MAX = 2_000;
 
     private final Catalog.View view;
@@ -70,7 +74,7 @@ public final class NameSearch {
         /// In the form that is compared.
         String name();
 
-        record Existing(int rank, String name, Entry entry) implements Match {}
+        record Existing(int rank, String name, EntryId entry) implements Match {}
 
         /// @param path of a deleted file, or of a directory that had it
         record Deleted(int rank, String name, RelativePath path, HistoryRecord end) implements Match {}
@@ -96,13 +100,18 @@ public final class NameSearch {
         if (search.words.isEmpty()) {
             return List.of();
         }
-        view.forEachEntry(search::compare);
+        view.forEachName(search::compare);
         view.forEachHistory(records -> search.compare(records.getLast()));
-        return search.best.stream().map(one -> shown(one.path(), one.match())).toList();
+        return search.best.stream()
+                .map(one -> search.shown(one.path(), one.match()))
+                .toList();
     }
 
     private static String comparable(String text) {
-        boolean isAscii = text.chars().allMatch(letter -> letter < 0x80);
+        boolean isAscii = true;
+        for (int i = 0; i < text.length(); i++) {
+            isAscii &= text.charAt(i) < 0x80;
+        }
         String plain = isAscii
                 ? text
                 : ACCENTS.matcher(Normalizer.normalize(text, Normalizer.Form.NFKD))
@@ -110,10 +119,10 @@ public final class NameSearch {
         return plain.toLowerCase(Locale.ROOT);
     }
 
-    private void compare(Entry entry) {
-        String name = comparable(entry.name().toString());
+    private void compare(CatalogName at, EntryId entry) {
+        String name = comparable(at.name().toString());
         int rank = rank(name);
-        if (rank >= 0 && (words.size() == 1 || containsAll(directory(entry.parent()) + name))) {
+        if (rank >= 0 && (words.size() == 1 || containsAll(directory(at.parent()) + name))) {
             offer(new Match.Existing(rank, name, entry));
         }
     }
@@ -208,14 +217,14 @@ public final class NameSearch {
     /// @return null for a deleted path that has another entry now
     private @Nullable RelativePath path(Match match) {
         return switch (match) {
-            case Match.Existing existing -> view.path(existing.entry().id());
+            case Match.Existing existing -> view.path(existing.entry());
             case Match.Deleted deleted -> view.find(deleted.path()).isEmpty() ? deleted.path() : null;
         };
     }
 
-    private static Found shown(RelativePath path, Match match) {
+    private Found shown(RelativePath path, Match match) {
         return switch (match) {
-            case Match.Existing existing -> existing(path, existing.entry());
+            case Match.Existing existing -> existing(path, Objects.requireNonNull(view.entry(existing.entry())));
             case Match.Deleted deleted -> deleted(path, deleted.end());
         };
     }

@@ -12,7 +12,7 @@ public sealed interface ReadResult<T> {
     /// No reachable node has the content of the revision, or the moment is no longer known.
     record Gone<T>(String reason) implements ReadResult<T> {}
 
-    /// The request does not fit the type of the entry.
+    /// The request does not fit the type of the entry, or the memory of this node.
     record Unfit<T>(String reason) implements ReadResult<T> {}
 
     record NoQuorum<T>() implements ReadResult<T> {}

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds the entries of an earlier tree in a later one. An entry that exists in both is its own counterpart. The
 /// counterpart of a deleted one is a new entry of the same kind at its path. One thread.
 final class Counterparts {
+    /// The cache is emptied at this size.
+    private static final int DIRECTORIES_MAX = 4096;
+
     private final Catalog.View then;
     private final Catalog.View now;
     private final Map<EntryId, Optional<EntryId>> directories = new HashMap<>();
@@ -29,6 +32,9 @@ final class Counterparts {
         if (known == null) {
             Entry earlier = then.entry(id);
             known = earlier == null ? Optional.empty() : successor(earlier).map(Entry::id);
+            if (directories.size() >= DIRECTORIES_MAX) {
+                directories.clear();
+            }
             directories.put(id, known);
         }
         return known;

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class Rewind {
     /// The contents of one result of [#next] that are in memory.
     private static final long BYTES_MAX = 8 << 20;
+    /// Further entries that wait for others are considered once these have moved.
+    private static final int BLOCKERS_MAX = 20_000;
 
     private static final byte MOVING = 0;
     private static final byte FILLING = 1;
@@ -147,7 +149,7 @@ final class Rewind {
             case Next.Done() -> settle(item);
             case Next.Stays(String reason) -> leave(item, now, reason);
             case Next.Waits(@Nullable EntryId blocker, String _) -> {
-                if (blocker != null) {
+                if (blocker != null && blockers.size() < BLOCKERS_MAX) {
                     blockers.put(id, blocker);
                 }
             }

@@ -189,10 +189,15 @@ final class RewindRules {
     }
 
     private boolean isToBeEmpty(EntryId directory) {
-        return now.children(directory, Integer.MAX_VALUE).stream()
-                .allMatch(child -> then.entry(child.id()) == null
-                        ? planned.entry(child.id()) != null && isToBeEmpty(child.id())
-                        : isToMove(child));
+        boolean[] isToBeEmpty = {true};
+        now.forEachChild(directory, child -> isToBeEmpty[0] = isToBeEmpty[0] && isToLeave(child));
+        return isToBeEmpty[0];
+    }
+
+    private boolean isToLeave(Entry child) {
+        return then.entry(child.id()) == null
+                ? planned.entry(child.id()) != null && isToBeEmpty(child.id())
+                : isToMove(child);
     }
 
     /// Returns an entry from [#aside] to the path that it had when the rewind was planned, or to its name at the top.

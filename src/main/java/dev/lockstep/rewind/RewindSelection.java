@@ -46,11 +46,11 @@ final class RewindSelection {
     }
 
     long[] entries(Needed needed) throws IOException {
-        long[] selected = new long[64];
+        // The selected ids overwrite those that were read.
+        long[] selected = past.changed();
         int size = 0;
-        for (long id : past.changed()) {
+        for (long id : selected) {
             if (select(new EntryId(id), needed)) {
-                selected = size == selected.length ? Arrays.copyOf(selected, size * 2) : selected;
                 selected[size++] = id;
             }
         }

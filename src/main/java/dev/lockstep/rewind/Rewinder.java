@@ -13,6 +13,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.query.Changes;
+import dev.lockstep.query.PastTreeBudget;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.RewindPlan.Fate;
@@ -67,7 +68,7 @@ public final class Rewinder {
     private final FolderReplica replica;
     private final ContentPreparation contents;
     private final BooleanSupplier readsLastChange;
-    /// Each takes memory for every change since then.
+    private final PastTreeBudget budget;
     private final Semaphore running = new Semaphore(1);
 
     /// @param readsLastChange whether all members can read [dev.lockstep.model.Change.Expected#changed] now
@@ -75,14 +76,15 @@ public final class Rewinder {
             Catalog catalog,
             ReadPoint readPoint,
             ContentSearch search,
-            ContentStore store,
             FolderReplica replica,
             Edits edits,
-            BooleanSupplier readsLastChange) {
+            BooleanSupplier readsLastChange,
+            PastTreeBudget budget) {
+        this.budget = budget;
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
-        this.store = store;
+        this.store = edits.store();
         this.replica = replica;
         this.contents = edits.contents();
         this.readsLastChange = readsLastChange;
@@ -188,7 +190,7 @@ public final class Rewinder {
         }
     }
 
-    private static RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
+    private RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
         long now = wish.now().orElse(view.appliedIndex());
         if (wish.to() < view.journalSince()) {
             return new RewindResult.Gone(Changes.unknown(view));
@@ -196,9 +198,14 @@ public final class Rewinder {
         if (now > view.appliedIndex() || wish.to() > now) {
             return new RewindResult.Missing("the log has not reached index " + Math.max(now, wish.to()) + " yet");
         }
-        Catalog.View planned =
-                now == view.appliedIndex() ? view : view.before(now, null).view();
-        return work.with(view.before(wish.to(), wish.node()), planned, now);
+        try (PastTreeBudget.Allowance memory = budget.reserve(view, wish.to(), now)) {
+            if (memory.refusal().isPresent()) {
+                return new RewindResult.Refused(memory.refusal().get());
+            }
+            Catalog.View planned =
+                    now == view.appliedIndex() ? view : view.before(now, null).view();
+            return work.with(view.before(wish.to(), wish.node()), planned, now);
+        }
     }
 
     // --- contents ---

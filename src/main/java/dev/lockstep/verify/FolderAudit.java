@@ -12,13 +12,17 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Compares catalog, folder index and disk of one node. Read-only. Any thread.
 public final class FolderAudit {
     private static final int DIFFERENCES_MAX = 200;
     private static final int COMPARISONS_MAX = 3;
+    private static final int PAGE_ENTRIES = 512;
 
     private final NodeId node;
     private final Catalog catalog;
@@ -49,16 +53,17 @@ public final class FolderAudit {
     private TreeState compare() {
         return catalog.walk(view -> {
             List<String> differences = new ArrayList<>();
-            view.forEachEntry(want -> compare(want, view.path(want.id()), differences));
+            List<Entry> page = view.entriesAfter(EntryId.ROOT, PAGE_ENTRIES);
+            while (!page.isEmpty() && differences.size() < DIFFERENCES_MAX) {
+                compare(view, page, differences);
+                page = view.entriesAfter(page.getLast().id(), PAGE_ENTRIES);
+            }
             TreeDigest folder = new TreeDigest();
-            index.forEach(record -> {
-                folder.add(entry(record));
-                if (view.entry(record.id()) == null) {
-                    add(differences, index.path(record), "is here, was deleted");
-                } else if (isSurplus(record)) {
-                    add(differences, index.path(record), "is here twice");
-                }
-            });
+            index.forEach(record -> folder.add(entry(record)));
+            // With equal digests the index has no other records than those of the entries.
+            if (!folder.toDigest().equals(view.digest())) {
+                index.forEach(record -> compare(view, record, differences));
+            }
             return new TreeState(
                     node.value(),
                     view.appliedIndex(),
@@ -67,6 +72,35 @@ public final class FolderAudit {
                     view.entries(),
                     differences);
         });
+    }
+
+    /// The entries of one page have few directories, whose paths are looked up once.
+    private void compare(Catalog.View view, List<Entry> page, List<String> differences) {
+        Map<EntryId, IndexRecord> records =
+                index.mains(page.stream().map(Entry::id).toList());
+        Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
+        try (var _ = root.stay()) {
+            for (Entry want : page) {
+                RelativePath path = directories
+                        .computeIfAbsent(want.parent(), parent -> Optional.ofNullable(view.path(parent)))
+                        .map(directory -> directory.child(want.name()))
+                        .orElse(null);
+                IndexRecord have = records.get(want.id());
+                // The record may have moved to another file while the page was read.
+                compare(want, have == null ? index.main(want.id()) : have, path, differences);
+            }
+        }
+    }
+
+    private void compare(Catalog.View view, IndexRecord record, List<String> differences) {
+        if (differences.size() >= DIFFERENCES_MAX) {
+            return;
+        }
+        if (view.entry(record.id()) == null) {
+            add(differences, index.path(record), "is here, was deleted");
+        } else if (isSurplus(record)) {
+            add(differences, index.path(record), "is here twice");
+        }
     }
 
     /// Whether another file of this folder holds the same entry. That passes within moments, unless a fault is the
@@ -93,8 +127,8 @@ public final class FolderAudit {
         return directory == null ? EntryId.ROOT : directory.id();
     }
 
-    private void compare(Entry want, @Nullable RelativePath path, List<String> differences) {
-        IndexRecord have = index.main(want.id());
+    private void compare(
+            Entry want, @Nullable IndexRecord have, @Nullable RelativePath path, List<String> differences) {
         if (have == null) {
             add(differences, path, "is missing here");
         } else if (!have.content().equals(want.content())) {

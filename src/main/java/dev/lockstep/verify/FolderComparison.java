@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Compares the catalogs and folders of all members. Thread-safe.
@@ -18,16 +19,25 @@ public final class FolderComparison {
     public static final String TREE = "verify.tree";
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
+    /// A peer has this much more time for each entry of the catalog: 17 minutes for a million.
+    private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
 
     private final Barrier barrier;
     private final Supplier<TreeState> audit;
+    private final LongSupplier entries;
     private final DeepVerify deepVerify;
     private final PeerQuestions questions;
 
+    /// @param entries the number of entries in the catalog
     public FolderComparison(
-            Barrier barrier, Supplier<TreeState> audit, DeepVerify deepVerify, PeerQuestions questions) {
+            Barrier barrier,
+            Supplier<TreeState> audit,
+            LongSupplier entries,
+            DeepVerify deepVerify,
+            PeerQuestions questions) {
         this.barrier = barrier;
         this.audit = audit;
+        this.entries = entries;
         this.deepVerify = deepVerify;
         this.questions = questions;
     }
@@ -37,16 +47,20 @@ public final class FolderComparison {
         return audit.get();
     }
 
+    /// All members compare their folders at the same time.
+    ///
+    /// @param timeout for the changes that are under way; the comparison takes as long as the folder requires
     public VerifyReport verify(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         long logIndex =
                 Math.max(0, barrier.sync(Barrier.Reach.ALL, true, timeout).index());
         barrier.awaitPlaced(logIndex, Barrier.left(deadline));
+        Bytes request = Bytes.utf8(logIndex + " " + timeout.toMillis());
+        Duration patience = timeout.plusSeconds(1).plus(TIME_PER_ENTRY.multipliedBy(entries.getAsLong()));
+        Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, patience);
         TreeState here = audit.get();
         List<TreeState> trees = new ArrayList<>(List.of(here));
         List<String> unreached = new ArrayList<>();
-        Bytes request = Bytes.utf8(logIndex + " " + timeout.toMillis());
-        Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, timeout.plusSeconds(1));
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
             try {
                 trees.add(decode(Futures.get(one.getValue())));

@@ -4,10 +4,17 @@ import dev.lockstep.model.Digest;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the old versions that this node keeps.
 public interface OldContentCheck {
-    List<Digest> list() throws IOException;
+    /// The next contents, in the order of their digests.
+    ///
+    /// @param after the last one that the caller has read; null for the first ones
+    List<Digest> list(@Nullable Digest after, int limit) throws IOException;
+
+    /// The number of contents that [#list] would return without a limit.
+    long count(@Nullable Digest after) throws IOException;
 
     /// Reads a content from the disk. A damaged one is removed, and copied again from another node.
     ///

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Reads every file of the folder from the disk and compares it with its revision. If the bytes differ although
 /// nothing has written to the file, it is damaged: it is restored from this node's stored contents or from a peer,
 /// and the damaged bytes are kept in the history under their own digest. Runs one at a time, on its own thread;
-/// all methods are thread-safe. Needs memory for one buffer and one number for each entry.
+/// all methods are thread-safe. Its memory does not depend on the number of files.
 public final class Scrub implements AutoCloseable {
     static final int BUFFER_BYTES = 1 << 16;
     private static final int LISTED_MAX = 200;
@@ -139,27 +139,23 @@ public final class Scrub implements AutoCloseable {
     }
 
     private void run() {
-        List<Inode> files = files();
-        filesTotal = files.size();
+        FileCursor files = filesAfter(Inode.ROOT);
+        filesTotal = files.total();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        for (Inode file : files) {
+        for (Inode file = files.next(); file != null; file = files.next()) {
             if (isClosed) {
                 return;
             }
             check(file, buffer);
             filesRead.incrementAndGet();
         }
+        // Files may have been created or deleted meanwhile.
+        filesTotal = filesRead.get();
         awaitRepair();
     }
 
-    List<Inode> files() {
-        List<Inode> files = new ArrayList<>();
-        index.forEach(record -> {
-            if (record.content() instanceof Content.File) {
-                files.add(record.inode());
-            }
-        });
-        return files;
+    FileCursor filesAfter(Inode after) {
+        return new FileCursor(index, after);
     }
 
     /// Reads one file, and repairs it if it is damaged.

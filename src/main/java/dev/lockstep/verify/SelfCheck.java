@@ -33,17 +33,23 @@ public final class SelfCheck {
     private static final Duration IDLE_REST = Duration.ofMinutes(1);
     private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
     private static final int LOGGED_MAX = 20;
+    /// The old contents in memory. Each such part needs one pass over the history.
+    static final int OLD_PART = 20_000;
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
     private final Supplier<Duration> every;
     private final Reading reading;
     private final Host host;
     private final ByteBuffer buffer = ByteBuffer.allocate(Scrub.BUFFER_BYTES);
-    private final Deque<Inode> files = new ArrayDeque<>();
+
     private final Deque<Digest> old = new ArrayDeque<>();
     private volatile CheckProgress progress;
     private Duration savedAt = Duration.ZERO;
     private @Nullable Duration busySince;
+    /// Null once all files were read.
+    private @Nullable FileCursor files;
+
+    private @Nullable Digest lastOld;
     private boolean isBegun;
     private volatile int filesLeft;
     private final AtomicInteger repaired = new AtomicInteger();
@@ -140,7 +146,6 @@ public final class SelfCheck {
         } else {
             read(now);
         }
-        filesLeft = files.size() + old.size();
         return Duration.ZERO;
     }
 
@@ -185,8 +190,9 @@ public final class SelfCheck {
         if (!isBegun) {
             begin(now);
         }
-        Inode file = files.pollFirst();
-        Digest content = file == null ? old.pollFirst() : null;
+        Inode file = files == null ? null : files.next();
+        Digest content = file == null ? nextOld() : null;
+        filesLeft = Math.max(0, filesLeft - 1);
         String name = "";
         if (file != null) {
             reading.scrub().check(file, buffer);
@@ -208,6 +214,15 @@ public final class SelfCheck {
         }
     }
 
+    private @Nullable Digest nextOld() throws IOException {
+        files = null;
+        if (old.isEmpty()) {
+            old.addAll(reading.old().list(lastOld, OLD_PART));
+        }
+        lastOld = old.pollFirst();
+        return lastOld;
+    }
+
     /// Begins a reading, or continues the one of an earlier run after its last file.
     private void begin(Duration now) throws IOException {
         String after = progress.after();
@@ -216,20 +231,17 @@ public final class SelfCheck {
             reading.scrub().forget();
             progress = progress.reading(now.plus(every.get()), "");
         }
-        List<Inode> all = reading.scrub().files().stream().sorted().toList();
         boolean isInOld = !after.isEmpty() && !after.contains(" ");
-        if (!isInOld) {
-            all.stream().filter(file -> isAfter(file, after)).forEach(files::add);
-        }
-        reading.old().list().stream()
-                .sorted((one, other) -> one.toString().compareTo(other.toString()))
-                .filter(one -> !isInOld || one.toString().compareTo(after) > 0)
-                .forEach(old::add);
+        files = isInOld ? null : reading.scrub().filesAfter(inode(after));
+        lastOld = isInOld ? Digest.parse(after) : null;
+        filesLeft = Math.toIntExact(
+                (files == null ? 0 : files.total()) + reading.old().count(lastOld));
         isBegun = true;
     }
 
     private void end() {
         isBegun = false;
+        filesLeft = 0;
         Scrub.Progress read = reading.scrub().progress();
         progress = progress.finished(host.wallClock().millis());
         log.atInfo()
@@ -242,17 +254,13 @@ public final class SelfCheck {
         return file.number() + " " + file.birthNanos() + " " + file.device() + " " + file.name();
     }
 
-    private static boolean isAfter(Inode file, String after) {
-        if (after.isEmpty()) {
-            return true;
+    private static Inode inode(String name) {
+        if (name.isEmpty()) {
+            return Inode.ROOT;
         }
-        String[] words = after.split(" ");
-        return file.compareTo(new Inode(
-                        Long.parseLong(words[2]),
-                        Long.parseLong(words[0]),
-                        Long.parseLong(words[1]),
-                        Long.parseLong(words[3])))
-                > 0;
+        String[] words = name.split(" ");
+        return new Inode(
+                Long.parseLong(words[2]), Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[3]));
     }
 
     private void save(Duration now) {

@@ -3,6 +3,7 @@ package dev.lockstep.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.effort.Effort;
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,34 @@ final class CatalogAsOfTest {
                 return true;
             });
         }
+    }
+
+    @Test
+    void earlierDirectoryOfSeveralPartsIsListedInOrder() {
+        Scene scene = new Scene();
+        int files = CatalogAsOf.CHILDREN_PART + 400;
+        for (int first = 0; first < files; first += 200) {
+            scene.propose(
+                    Scene.NODE1,
+                    IntStream.range(first, first + 200)
+                            .mapToObj(i -> scene.create("f" + i, ""))
+                            .toArray(Change[]::new));
+        }
+        long since = scene.catalog.appliedIndex();
+        List<Entry> all = scene.catalog.read(view -> view.children(EntryId.ROOT, files));
+        for (int first = 0; first < files; first += 200) {
+            // One of each 200 stays as it is.
+            scene.propose(
+                    Scene.NODE1,
+                    all.subList(first, first + 199).stream().map(scene::delete).toArray(Change[]::new));
+        }
+
+        scene.catalog.read(view -> {
+            Catalog.View then = view.before(since, null).view();
+            assertThat(then.children(EntryId.ROOT, files + 1)).isEqualTo(all);
+            assertThat(then.children(EntryId.ROOT, all.get(197).name(), 3)).isEqualTo(all.subList(198, 201));
+            return true;
+        });
     }
 
     @Test

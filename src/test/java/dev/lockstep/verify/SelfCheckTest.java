@@ -24,9 +24,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,8 @@ final class SelfCheckTest {
     private final List<RelativePath> damaged = new ArrayList<>();
     private final List<Digest> oldRead = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
+    private final NavigableSet<Digest> history = new TreeSet<>(List.of(Digest.of(Bytes.utf8("old"))));
+    private int largestPart;
     private NativeFolderRoot root;
     private Duration runningTime = Duration.ZERO;
     private Duration rested = Duration.ZERO;
@@ -95,8 +100,16 @@ final class SelfCheckTest {
         scrub = new Scrub(index, root, (record, now) -> damaged.add(index.path(record)), pace);
         OldContentCheck old = new OldContentCheck() {
             @Override
-            public List<Digest> list() {
-                return List.of(Digest.of(Bytes.utf8("old")));
+            public List<Digest> list(@Nullable Digest after, int limit) {
+                List<Digest> part = (after == null ? history : history.tailSet(after, false))
+                        .stream().limit(limit).toList();
+                largestPart = Math.max(largestPart, part.size());
+                return part;
+            }
+
+            @Override
+            public long count(@Nullable Digest after) {
+                return (after == null ? history : history.tailSet(after, false)).size();
             }
 
             @Override
@@ -164,6 +177,41 @@ final class SelfCheckTest {
         work();
         assertThat(scrub.progress().bytes()).isEqualTo(2L * "content 0".length());
         assertThat(oldRead).hasSize(1);
+    }
+
+    @Test
+    void severalPartsOfFilesAndOldContentsAreEachReadOnce() throws Exception {
+        for (int i = 5; i < 2 * FileCursor.PAGE_RECORDS + 1; i++) {
+            write("f" + i, "content x", "content x");
+        }
+        for (int i = 0; i < SelfCheck.OLD_PART + 5; i++) {
+            history.add(Digest.of(Bytes.utf8("old " + i)));
+        }
+        runningTime = Duration.ofHours(2);
+        check.step();
+        check.step();
+        assertThat(check.state().filesLeft()).isEqualTo(index.entries() + history.size() - 1);
+
+        work();
+
+        assertThat(scrub.progress().bytes()).isEqualTo(index.entries() * "content x".length());
+        assertThat(oldRead).isEqualTo(List.copyOf(history));
+        assertThat(largestPart).isEqualTo(SelfCheck.OLD_PART);
+        assertThat(check.state().filesLeft()).isZero();
+    }
+
+    @Test
+    void nextStartGoesOnAfterTheLastOldContent() throws Exception {
+        history.add(Digest.of(Bytes.utf8("older")));
+        runningTime = Duration.ofHours(2);
+        while (oldRead.isEmpty()) {
+            check.step();
+        }
+        check.save();
+        start(MONTH);
+        work();
+        assertThat(oldRead).isEqualTo(List.copyOf(history));
+        assertThat(scrub.progress().bytes()).isZero();
     }
 
     @Test

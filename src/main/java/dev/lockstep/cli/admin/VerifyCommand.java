@@ -20,6 +20,8 @@ import picocli.CommandLine.Option;
 @Command(name = "verify", description = "Compare the catalogs and folders of all nodes and list the differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
+    /// The node limits each step of the comparison itself, by the size of the folder.
+    private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -38,7 +40,7 @@ public final class VerifyCommand implements Callable<Integer> {
             System.err.println("lockstep: comparing all folders ...");
             ApiClient.Answer response = isDeep
                     ? deep(client)
-                    : client.post("/v1/verify", new RequestBodies.Verify(false, false, null), Duration.ofMinutes(2));
+                    : client.post("/v1/verify", new RequestBodies.Verify(false, false, null), ANSWER_MAX);
             VerifyReport report = response.as(VerifyReport.class);
             System.out.println(isJson ? response.text() : text(report));
             return report.same() ? ExitCode.OK : ExitCode.FAILED;
@@ -49,7 +51,7 @@ public final class VerifyCommand implements Callable<Integer> {
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
         for (boolean isContinued = false; ; isContinued = true) {
             RequestBodies.Verify asked = new RequestBodies.Verify(true, isContinued, STEP.toMillis());
-            ApiClient.Answer response = client.post("/v1/verify", asked, Duration.ofMinutes(2));
+            ApiClient.Answer response = client.post("/v1/verify", asked, ANSWER_MAX);
             if (response.statusCode() != HttpURLConnection.HTTP_ACCEPTED) {
                 return response;
             }
