@@ -5,19 +5,28 @@ import dev.lockstep.catalog.NameHistory;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.periodic.Futures;
 import dev.lockstep.query.FolderHistory;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
+import dev.lockstep.transfer.PeerContents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /// Prepares old contents for a proposal. Any thread; blocks.
 public record ContentPreparation(ContentSearch search, Edits edits) {
+    private static final Duration GROUP_PATIENCE = Duration.ofSeconds(2);
     /// @param path shown to users with the progress of the transfer
     public Prepared prepare(Content.File file, RelativePath path, long deadline)
             throws IOException, InterruptedException {
@@ -36,6 +45,41 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
             }
         }
         return edits.replicate(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
+    }
+
+    /// Fetches the small contents that this node lacks, many in each call. The node on which a directory was deleted
+    /// lacks all of its files.
+    ///
+    /// @return those that have arrived, by their digest; the others need [#prepare]
+    public Map<Digest, Bytes> fetchSmall(List<Content.File> files) throws IOException, InterruptedException {
+        Map<Digest, Bytes> found = new HashMap<>();
+        List<Content.File> group = new ArrayList<>();
+        long bytes = 0;
+        for (Content.File file : files) {
+            if (file.sizeBytes() > FolderReplica.INLINE_BYTES_MAX
+                    || edits.store().stands(file.digest())) {
+                continue;
+            }
+            if (group.size() == PeerContents.TOGETHER_MAX
+                    || bytes + file.sizeBytes() > PeerContents.TOGETHER_BYTES_MAX) {
+                if (!fetch(group, found)) {
+                    return found;
+                }
+                group = new ArrayList<>();
+                bytes = 0;
+            }
+            group.add(file);
+            bytes += file.sizeBytes();
+        }
+        boolean _ = group.isEmpty() || fetch(group, found);
+        return found;
+    }
+
+    /// @return false if the servers are slow to answer
+    private boolean fetch(List<Content.File> group, Map<Digest, Bytes> found) throws InterruptedException {
+        Optional<Map<Digest, Bytes>> answer = Futures.tryAwait(edits.transfer().fetchTogether(group), GROUP_PATIENCE);
+        answer.ifPresent(found::putAll);
+        return answer.isPresent();
     }
 
     /// Asked for each file of a rewind, so it must not read the journal as [NameHistory] does.

@@ -86,6 +86,10 @@ public final class Edits {
         return new PathEdits(this, local);
     }
 
+    Transfer transfer() {
+        return transfer;
+    }
+
     public ContentStore store() {
         return store;
     }

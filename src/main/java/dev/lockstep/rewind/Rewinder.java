@@ -9,6 +9,7 @@ import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.Prepared;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -312,8 +314,13 @@ public final class Rewinder {
             List<Rewind.Reversal> steps = unsorted.stream()
                     .sorted(Comparator.comparing(Rewinder::isLarge))
                     .toList();
+            List<Content.File> needed = steps.stream()
+                    .flatMap(step -> step.content().stream())
+                    .distinct()
+                    .toList();
+            Map<Digest, Bytes> fetched = await(threads.submit(() -> contents.fetchSmall(needed)));
             List<Future<Prepared>> prepared = steps.stream()
-                    .map(step -> threads.submit(() -> prepare(step)))
+                    .map(step -> threads.submit(() -> prepare(step, fetched)))
                     .toList();
             for (int i = 0; i < steps.size() && !isLarge(steps.get(i)); i++) {
                 await(prepared.get(i));
@@ -337,11 +344,16 @@ public final class Rewinder {
             return accepted;
         }
 
-        private Prepared prepare(Rewind.Reversal step) throws IOException, InterruptedException {
+        private Prepared prepare(Rewind.Reversal step, Map<Digest, Bytes> fetched)
+                throws IOException, InterruptedException {
             if (step.content().isEmpty()) {
                 return Prepared.nothing();
             }
             Content.File file = step.content().get();
+            Bytes small = fetched.get(file.digest());
+            if (small != null) {
+                return new Prepared.Ready(Optional.of(small));
+            }
             Duration patience = DECISION.plus(TIME_PER_MEBIBYTE.multipliedBy(file.sizeBytes() >> 20));
             return contents.prepare(file, step.paths().getFirst(), System.nanoTime() + patience.toNanos());
         }
