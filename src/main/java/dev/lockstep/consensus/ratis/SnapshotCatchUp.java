@@ -7,6 +7,8 @@ import java.time.Duration;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class SnapshotCatchUp {
     /// The log is not kept for a follower that has been silent for this long.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
+    private static final long RETRY_PAUSE_MILLIS = 1000;
     private static final long NOTHING = Long.MAX_VALUE;
     private static final Logger log = LoggerFactory.getLogger(SnapshotCatchUp.class);
 
@@ -38,6 +41,10 @@ final class SnapshotCatchUp {
 
     /// Of the snapshot that was sent last, until the follower has caught up.
     private volatile long sentIndex = NOTHING;
+
+    /// After a failure, the next transfer waits until the follower has answered a heartbeat after this time.
+    /// Otherwise the snapshot would be read again and again for a member that is switched off.
+    private @Nullable Timestamp retryAfter;
 
     SnapshotCatchUp(GrpcLogAppender sender, PeerLine line) {
         this.sender = sender;
@@ -56,7 +63,8 @@ final class SnapshotCatchUp {
         }
         SnapshotInfo snapshot = machine.getLatestSnapshot();
         if (sender.shouldInstallSnapshot(snapshot != null) && snapshot != null) {
-            return send(snapshot);
+            boolean mayTry = retryAfter == null || follower.getLastRpcResponseTime().compareTo(retryAfter) > 0;
+            return mayTry && send(snapshot);
         }
         if (follower.getMatchIndex() >= machine.snapshotIndex() && !sender.hasAppendEntries()) {
             sentIndex = NOTHING;
@@ -78,14 +86,14 @@ final class SnapshotCatchUp {
             new SnapshotSender(sender, line).send(snapshot);
         } catch (IOException failed) {
             sentIndex = NOTHING;
-            // Ratis pauses between attempts by this count.
-            follower.getErrorState().updateErrorCount(true);
+            retryAfter = Timestamp.currentTime().addTimeMs(RETRY_PAUSE_MILLIS);
             log.atDebug()
                     .addKeyValue("peer", follower.getId())
                     .addKeyValue("cause", Causes.text(failed))
                     .log("snapshot not sent; trying again");
             return false;
         }
+        retryAfter = null;
         follower.getErrorState().updateErrorCount(false);
         follower.setSnapshotIndex(snapshot.getIndex());
         follower.setAttemptedToInstallSnapshot();
