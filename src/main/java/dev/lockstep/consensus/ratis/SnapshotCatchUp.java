@@ -63,7 +63,8 @@ final class SnapshotCatchUp {
         }
         SnapshotInfo snapshot = machine.getLatestSnapshot();
         if (sender.shouldInstallSnapshot(snapshot != null) && snapshot != null) {
-            boolean mayTry = retryAfter == null || follower.getLastRpcResponseTime().compareTo(retryAfter) > 0;
+            boolean mayTry =
+                    retryAfter == null || follower.getLastRpcResponseTime().compareTo(retryAfter) > 0;
             return mayTry && send(snapshot);
         }
         if (follower.getMatchIndex() >= machine.snapshotIndex() && !sender.hasAppendEntries()) {
