@@ -5,7 +5,8 @@
     sudo scripts/tests/soak.py --away [--minutes 60]
 
 There are three servers, two of them with a second folder, and a reader; with --witness two servers, a witness and a
-reader. Each round has one trouble. After it all nodes come to rest, no content has too few holders, every folder is as it
+reader. All have the default heap, and the first folder is so large that every newcomer needs a snapshot.
+Each round has one trouble. After it all nodes come to rest, no content has too few holders, every folder is as it
 was written, and any server gives the confirmed bytes of each path at its log index. In the end `staged/` is empty, and
 `verify --deep` finds nothing. With --away, one of two servers is off while a log grows, and the state directory must not.
 
@@ -31,7 +32,7 @@ from collections.abc import Callable, Iterator
 
 sys.dont_write_bytecode = True
 from servers import Network, Server, run
-from writers import MEGABYTE, Confirmed, Folder, Writer
+from writers import MEGABYTE, Confirmed, Folder, Writer, digest
 
 HOSTS = (1, 2, 3, 5, 6)
 FIRST, SECOND = "shared", "photos"
@@ -39,6 +40,8 @@ EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 MEMORY_BYTES_MAX = 600 * MEGABYTE
 AWAY_BYTES_MAX = 16 * MEGABYTE
 EARLIER_STATES_READ = 40
+# Together more than the 64 MiB at which the log is compacted.
+ARCHIVE_FILES, ARCHIVE_FILE_BYTES = 2400, 30_000
 BEGAN = time.monotonic()
 
 
@@ -117,6 +120,7 @@ class Site:
         self.writers: list[Writer] = []
         self.ledgers: dict[str, list[Confirmed]] = {FIRST: [], SECOND: []}
         self.checked = {FIRST: 0, SECOND: 0}
+        self.archive: dict[str, dict[str, str]] = {FIRST: {}, SECOND: {}}
         self.built = self.reads = self.peak_bytes = 0
         self.is_writing = threading.Event()
         self.failures: list[BaseException] = []
@@ -166,6 +170,18 @@ class Site:
         self.machines.remove(machine)
 
     # --- programs ---
+
+    def fill(self, folder: Folder) -> None:
+        """Gives the first folder many files that no program changes, and waits until they are in a snapshot."""
+        chance = random.Random(0)
+        for i in range(ARCHIVE_FILES):
+            path, content = f"archive/{i // 100}/{i}", chance.randbytes(ARCHIVE_FILE_BYTES)
+            os.makedirs(os.path.dirname(os.path.join(folder.path, path)), exist_ok=True)
+            with open(os.path.join(folder.path, path), "wb") as file:
+                file.write(content)
+            self.archive[FIRST][path] = digest(content)
+        until("the archive is committed", lambda: folder.ask("/v1/sync", {}).get("done"))
+        until("the archive is in a snapshot", lambda: folder.ask("/v1/status").get("snapshotIndex", 0) > 0)
 
     def employ(self, folder: Folder, ledger: list[Confirmed]) -> Writer:
         writer = Writer(folder, f"writer{len(self.writers)}", self.chance.randrange(1 << 30), ledger)
@@ -221,8 +237,8 @@ class Site:
                 until(f"{name} is at rest", lambda: self.is_at_rest(name))
 
     def differences(self, folder: str) -> list[str]:
-        expected = {path: digest for writer in self.writers if writer.ledger is self.ledgers[folder]
-                    for path, digest in writer.expected().items()}
+        expected = {path: known for writer in self.writers if writer.ledger is self.ledgers[folder]
+                    for path, known in writer.expected().items()} | self.archive[folder]
         return [f"{machine.name}: {path}" for machine in self.having(folder, "server", "reader")
                 for path, _ in sorted(machine.folders[folder].digests().items() ^ expected.items())]
 
@@ -424,7 +440,7 @@ class Troubles:
 def scribble(site: Site) -> None:
     """Changes files on the readers, which have to undo that."""
     for reader in site.having(FIRST, "reader"):
-        paths = sorted(reader.folders[FIRST].digests())
+        paths = sorted(reader.folders[FIRST].digests().keys() - site.archive[FIRST].keys())
         for path in random.sample(paths, min(2, len(paths))):
             with contextlib.suppress(FileNotFoundError), open(os.path.join(reader.folder, path), "r+b") as file:
                 file.write(b"written on a reader")
@@ -433,6 +449,7 @@ def scribble(site: Site) -> None:
 def soak(site: Site, options: argparse.Namespace) -> None:
     folders = (FIRST,) if options.witness else (FIRST, SECOND)
     site.admit(site.add("server", folders))
+    site.fill(site.machines[0].folders[FIRST])
     site.admit(site.add("server", folders))
     site.admit(site.add("witness" if options.witness else "server"), site.add("reader"))
     names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]

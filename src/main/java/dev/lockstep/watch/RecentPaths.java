@@ -43,9 +43,7 @@ public final class RecentPaths {
         }
     }
 
-    public boolean isEmpty() {
-        return looks.isEmpty();
-    }
+    
 
     /// Whether a look was taken at this time or later.
     public boolean isAnySince(long nanos) {

@@ -1,5 +1,7 @@
 package dev.lockstep.index;
 
+import dev.lockstep.model.Entry;
+import java.util.Map;
 import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.Bytes;
 import java.util.Arrays;
@@ -11,19 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// An index store in memory.
 public final class MemoryIndexStore implements IndexStore {
     private final TreeMap<Bytes, byte[]> map = new TreeMap<>();
+ private long operations;
 
     @Override
     public synchronized byte @Nullable [] get(byte[] key) {
-        return map.get(Bytes.wrap(key));
+        operations++;
+ return map.get(Bytes.wrap(key));
     }
 
     @Override
     public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
-        TreeMap<Bytes, byte[]> seen;
-        synchronized (this) {
-            seen = new TreeMap<>(map.tailMap(Bytes.wrap(first), true));
-        }
-        for (var record : seen.entrySet()) {
+        for (var record = from(first); record != null; record = from(IndexStore.successor(record.getKey().unsafeArray()))) {
             byte[] key = record.getKey().unsafeArray();
             boolean isBelow =
                     key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
@@ -33,8 +33,23 @@ public final class MemoryIndexStore implements IndexStore {
         }
     }
 
+    private synchronized Map.@Nullable Entry<Bytes, byte[]> from(byte[] key) {
+        operations++;
+        return map.ceilingEntry(Bytes.wrap(key));
+    }
+
+    /// The number of records that were read or written so far.
+    public synchronized long operations() {
+        return operations;
+    }
+
+    public synchronized int size() {
+        return map.size();
+    }
+
     @Override
     public synchronized void write(List<Write> writes) {
+        operations += writes.size();
         for (Write write : writes) {
             byte[] value = write.value();
             if (value == null) {
