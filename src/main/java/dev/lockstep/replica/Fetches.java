@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// are fetched in groups, and kept in memory like contents from the log. Owned by the control loop.
 final class Fetches {
     private static final int ALONE_MAX = 64;
-    private static final int WAITING_MAX = 4096;
+    private static final int WAITING_MAX = 8192;
+    /// Of small contents that are requested, or have arrived since the last plan.
     private static final int SMALL_BYTES_MAX = 4 << 20;
     private static final String NOBODY =
             "no server has its bytes; save it again, restore an older version, or delete it";
@@ -48,7 +49,8 @@ final class Fetches {
     /// Subjects whose contents are being copied to another disk.
     private final Set<Object> copying = new HashSet<>();
     private int aloneUnderWay;
-    private long smallBytes;
+    private long requestedBytes;
+    private long arrivedBytes;
     private long handledIndex;
 
     /// @param subjects of [StepRetries]
@@ -70,13 +72,18 @@ final class Fetches {
         return wanted != null;
     }
 
+    /// Whether further requests wait until a plan has placed the contents that have arrived.
+    boolean isWaitingForPlan() {
+        return arrivedBytes > 0 && !small.isEmpty();
+    }
+
     boolean isEmpty() {
         return waiting.isEmpty();
     }
 
     /// Whether so much is being fetched that planning more steps makes no sense.
     boolean isFull() {
-        return waiting.size() >= WAITING_MAX || smallBytes >= SMALL_BYTES_MAX;
+        return waiting.size() >= WAITING_MAX;
     }
 
     void add(StepResult.Missing missing, Object subject) {
@@ -116,16 +123,20 @@ final class Fetches {
         if (!joinFetch(content, subject) && !isFull()) {
             waiting.put(content, new Wanted(path, new HashSet<>(Set.of(subject))));
             (isSmall ? small : alone).add(content);
-            smallBytes += isSmall ? content.sizeBytes() : 0;
         }
     }
 
-    /// Requests the added contents.
+    /// Requests the added contents. Call this after each plan.
     ///
     /// @param handled the control loop has every commit up to this log index
     void start(long handled) {
         handledIndex = handled;
-        while (!small.isEmpty()) {
+        arrivedBytes = 0;
+        request();
+    }
+
+    private void request() {
+        while (!small.isEmpty() && requestedBytes + arrivedBytes < SMALL_BYTES_MAX) {
             List<Content.File> group = new ArrayList<>();
             long bytes = 0;
             while (!small.isEmpty()
@@ -134,6 +145,7 @@ final class Fetches {
                 bytes += small.getFirst().sizeBytes();
                 group.add(small.removeFirst());
             }
+            requestedBytes += bytes;
             var _ = peers.fetchTogether(group)
                     .whenComplete((found, _) ->
                             background.loop().execute(() -> take(group, found == null ? Map.of() : found)));
@@ -153,7 +165,7 @@ final class Fetches {
                                 .ifPresent(why ->
                                         wanted.subjects().forEach(one -> retries.explain(one, wanted.path(), why)));
                         ended(content, failure == null);
-                        start(handledIndex);
+                        request();
                     }));
         }
     }
@@ -165,7 +177,7 @@ final class Fetches {
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {
         for (Content.File content : group) {
-            smallBytes -= content.sizeBytes();
+            requestedBytes -= content.sizeBytes();
             Bytes bytes = found.get(content.digest());
             if (bytes == null) {
                 // Another peer may have it.
@@ -173,11 +185,12 @@ final class Fetches {
             } else {
                 // Counts as newer than a sync point under way, which does not include it.
                 contents.inline().add(content.digest(), bytes, handledIndex + 1);
+                arrivedBytes += content.sizeBytes();
                 ended(content, true);
             }
         }
         CommitIntake.spill(contents);
-        start(handledIndex);
+        request();
     }
 
     private void ended(Content.File content, boolean isThere) {

@@ -124,11 +124,11 @@ final class PlacingOrder {
             }
         }
 
-        /// @return null if the entry is in no order: a comparison has found it, among too many others
+        /// @return null if the entry is in no order: see [Backlog#isInOrder]
         private @Nullable Late late(Entry entry, DiskName diskName) {
             Backlog.Since since = backlog.since(entry.id());
             Late known = before.get(entry.id());
-            RelativePath path = since == null && backlog.size() > backlog.windowMax() ? null : locations.path(diskName);
+            RelativePath path = backlog.isInOrder(entry.id()) ? locations.path(diskName) : null;
             long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
             return path == null
                     ? null

@@ -31,6 +31,9 @@ final class StepRetries {
     private final Set<Object> held = new HashSet<>();
 
     private final Set<Object> wereHeld = new HashSet<>();
+    /// Steps that are not planned until their content has been fetched.
+    private final Set<Object> paused = new HashSet<>();
+
     private final LongSupplier clock;
     private long planNanos;
 
@@ -45,7 +48,7 @@ final class StepRetries {
 
     boolean mayTry(Object subject) {
         Attempt attempt = failed.get(subject);
-        return attempt == null || attempt.dueNanos() - planNanos <= 0;
+        return attempt == null || (attempt.dueNanos() - planNanos <= 0 && !isPaused(subject));
     }
 
     void failed(Object subject) {
@@ -80,7 +83,19 @@ final class StepRetries {
         return explainedNanos.containsKey(subject);
     }
 
+    /// A step that has failed is due only when its fetch ends.
+    void pause(Object subject) {
+        paused.add(subject);
+    }
+
+    boolean isPaused(Object subject) {
+        return paused.contains(subject);
+    }
+
     void notFetched(Object subject) {
+        if (paused.remove(subject)) {
+            failed(subject);
+        }
         unfetchedNanos.putIfAbsent(subject, clock.getAsLong());
     }
 
@@ -107,7 +122,7 @@ final class StepRetries {
     void dropUntried() {
         wereHeld.retainAll(held);
         held.clear();
-        failed.values().removeIf(attempt -> attempt.dueNanos() - planNanos <= 0);
+        failed.entrySet().removeIf(one -> one.getValue().dueNanos() - planNanos <= 0 && !isPaused(one.getKey()));
         explainedNanos.keySet().retainAll(failed.keySet());
         unfetchedNanos.keySet().retainAll(failed.keySet());
     }
@@ -126,16 +141,19 @@ final class StepRetries {
     }
 
     void retryNow(Object subject) {
+        paused.remove(subject);
         failed.computeIfPresent(
                 subject, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
     }
 
     /// The next attempt is made at once, because the step may be another one now.
     void renew(Object subject) {
+        paused.remove(subject);
         failed.remove(subject);
     }
 
     void forget(Object subject) {
+        paused.remove(subject);
         wereHeld.remove(subject);
         failed.remove(subject);
         explainedNanos.remove(subject);
@@ -146,8 +164,10 @@ final class StepRetries {
     long restNanos() {
         long nowNanos = clock.getAsLong();
         long rest = Long.MAX_VALUE;
-        for (Attempt attempt : failed.values()) {
-            rest = Math.min(rest, Math.max(0, attempt.dueNanos() - nowNanos));
+        for (Map.Entry<Object, Attempt> one : failed.entrySet()) {
+            if (!isPaused(one.getKey())) {
+                rest = Math.min(rest, Math.max(0, one.getValue().dueNanos() - nowNanos));
+            }
         }
         return rest;
     }

@@ -160,6 +160,13 @@ final class ContentCalls {
     }
 
     private Bytes serveTogether(Wire.Has asked) throws IOException {
+        // The files of one request are mostly in one directory.
+        try (var _ = store.stay()) {
+            return readTogether(asked);
+        }
+    }
+
+    private Bytes readTogether(Wire.Has asked) throws IOException {
         Wire.Together.Builder answer = Wire.Together.newBuilder();
         long bytes = 0;
         for (ByteString digest : asked.getDigestsList()) {

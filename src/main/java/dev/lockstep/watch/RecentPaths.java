@@ -43,8 +43,6 @@ public final class RecentPaths {
         }
     }
 
-    
-
     /// Whether a look was taken at this time or later.
     public boolean isAnySince(long nanos) {
         return !looks.isEmpty() && looks.lastEntry().getValue() - nanos >= 0;

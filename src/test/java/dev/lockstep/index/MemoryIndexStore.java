@@ -1,11 +1,10 @@
 package dev.lockstep.index;
 
-import dev.lockstep.model.Entry;
-import java.util.Map;
 import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.Bytes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -13,17 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// An index store in memory.
 public final class MemoryIndexStore implements IndexStore {
     private final TreeMap<Bytes, byte[]> map = new TreeMap<>();
- private long operations;
+    private long operations;
 
     @Override
     public synchronized byte @Nullable [] get(byte[] key) {
         operations++;
- return map.get(Bytes.wrap(key));
+        return map.get(Bytes.wrap(key));
     }
 
     @Override
     public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
-        for (var record = from(first); record != null; record = from(IndexStore.successor(record.getKey().unsafeArray()))) {
+        for (var record = from(first);
+                record != null;
+                record = from(IndexStore.successor(record.getKey().unsafeArray()))) {
             byte[] key = record.getKey().unsafeArray();
             boolean isBelow =
                     key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
@@ -36,6 +37,14 @@ public final class MemoryIndexStore implements IndexStore {
     private synchronized Map.@Nullable Entry<Bytes, byte[]> from(byte[] key) {
         operations++;
         return map.ceilingEntry(Bytes.wrap(key));
+    }
+
+    /// One operation, like the removal of a range in RocksDB.
+    @Override
+    public synchronized void clear(byte[] prefix) {
+        long before = operations;
+        IndexStore.super.clear(prefix);
+        operations = before + 1;
     }
 
     /// The number of records that were read or written so far.

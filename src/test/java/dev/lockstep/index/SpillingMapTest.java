@@ -1,5 +1,7 @@
 package dev.lockstep.index;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.lockstep.index.rocksdb.RocksIndexStore;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
@@ -15,8 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.LongStream;
+
 final class SpillingMapTest {
     private static final int MEMORY_MAX = 8;
 
@@ -42,7 +43,9 @@ final class SpillingMapTest {
                 assertThat(map.size()).isEqualTo(expected.size());
                 if (random.nextInt(20) == 0) {
                     assertThat(map.after(key, 5))
-                            .isEqualTo(expected.tailMap(key, false).entrySet().stream().limit(5).toList());
+                            .isEqualTo(expected.tailMap(key, false).entrySet().stream()
+                                    .limit(5)
+                                    .toList());
                     assertThat(map.after(null, 100)).isEqualTo(List.copyOf(expected.entrySet()));
                 }
             }

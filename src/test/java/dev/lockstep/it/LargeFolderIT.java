@@ -1,5 +1,8 @@
 package dev.lockstep.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+/// A server joins a folder that needs a snapshot and many fetches, with the default heap. The soak has a million files.
+
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +16,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-/// A server joins a folder that needs a snapshot and many fetches, with the default heap. The soak has a million files.
+
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeFolderIT {
     private static final int FILES = Effort.of(30_000, 1_000_000);
@@ -60,12 +62,16 @@ final class LargeFolderIT {
     }
 
     private static void await(String fact, Callable<Boolean> holds, Server... running) {
-        Awaitility.await(fact).atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).pollInSameThread().until(() -> {
-            for (Server server : running) {
-                assertThat(server.isAlive()).as(server::log).isTrue();
-            }
-            return holds.call();
-        });
+        Awaitility.await(fact)
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .pollInSameThread()
+                .until(() -> {
+                    for (Server server : running) {
+                        assertThat(server.isAlive()).as(server::log).isTrue();
+                    }
+                    return holds.call();
+                });
     }
 
     private static long count(Path directory) throws IOException {

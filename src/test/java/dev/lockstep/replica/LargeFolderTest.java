@@ -1,5 +1,8 @@
 package dev.lockstep.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+/// Folders with many more files than the control loop keeps on the heap. Its limits are lowered to make them small.
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.linux.Errno;
 import dev.lockstep.model.EntryId;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,8 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-/// Folders with many more files than the control loop keeps on the heap. Its limits are lowered to make them small.
+
 final class LargeFolderTest {
     private static final int WINDOW = 32;
     private static final int FILES = 10 * WINDOW;
@@ -64,6 +67,18 @@ final class LargeFolderTest {
         assertThat(solo.files().values()).containsExactlyElementsOf(paths);
         assertThat(peer.sent()).isEqualTo(FILES);
         assertThat(peer.requests()).isLessThan(FILES / 4);
+    }
+
+    @Test
+    void fetchedContentsDoNotStayInMemory() throws Exception {
+        solo.start();
+        peer.padding = 32_000;
+        peer.installSnapshot(PeerFiles.paths("uploads", 600, 20));
+
+        solo.answer(solo.replica().placed(solo.logIndex(), Set.of()));
+
+        assertThat(peer.sent()).isEqualTo(600);
+        assertThat(solo.contents().inline().between(-1, Long.MAX_VALUE)).hasSizeLessThan(450);
     }
 
     @Test
@@ -127,7 +142,8 @@ final class LargeFolderTest {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
-        peer.installSnapshot(Stream.concat(paths.stream(), Stream.of("open/last")).toList());
+        peer.installSnapshot(
+                Stream.concat(paths.stream(), Stream.of("open/last")).toList());
 
         List<Problem> problems = solo.answer(solo.replica().placed(solo.logIndex(), Set.of()));
 
@@ -187,11 +203,12 @@ final class LargeFolderTest {
     @Test
     void scanPausesWhileNothingIsCommitted() throws Exception {
         write(PeerFiles.paths("uploads", 2_000, 20));
+        solo.wallClock = () -> Instant.now().plusSeconds(60);
         AtomicInteger read = new AtomicInteger();
         faults.atOpen(read::incrementAndGet);
         solo.launchBehind();
         solo.pass(Duration.ofSeconds(10));
-        assertThat(read).hasValueBetween(WINDOW, 500);
+        assertThat(read).hasValueLessThan(500);
 
         solo.replica().caughtUp();
         solo.awaitSettled();

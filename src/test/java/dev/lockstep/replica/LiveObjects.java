@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 /// Counts the objects on the heap that one object keeps alive. It follows the fields of Lockstep's own classes, and the
 /// elements of collections.
+
 final class LiveObjects {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override

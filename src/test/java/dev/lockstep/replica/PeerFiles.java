@@ -18,9 +18,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 /// The files of another node, for a [SoloFolder] that has to fetch them. Each file contains its own path.
+
 final class PeerFiles implements PeerContents {
     /// Contents that this node answers no request for.
     final Set<String> withheld = new HashSet<>();
+
+    /// The number of spaces after the path in each file.
+    int padding;
 
     private final SoloFolder solo;
     private final Map<Digest, Bytes> contents = new HashMap<>();
@@ -49,9 +53,10 @@ final class PeerFiles implements PeerContents {
 
     /// Commits a file. The commit reaches the node without the content, like that of a large file.
     void commit(String path) {
-        Content.File file = SoloFolder.file(path);
-        contents.put(file.digest(), Bytes.utf8(path));
-        solo.peerCommits(put(path, file), solo.isLogCut ? new String[] {path} : new String[0]);
+        String content = path + " ".repeat(padding);
+        Content.File file = SoloFolder.file(content);
+        contents.put(file.digest(), Bytes.utf8(content));
+        solo.peerCommits(put(path, file), solo.isLogCut ? new String[] {content} : new String[0]);
     }
 
     void link(String path, String target) {

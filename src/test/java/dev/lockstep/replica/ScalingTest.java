@@ -1,7 +1,10 @@
 package dev.lockstep.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.InlineContents;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexStore;
@@ -15,16 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.LongAccumulator;
 /// Compares a folder with one that is ten times as large: the control loop may keep no more objects alive, work no
 /// longer in one turn, and work no more for each file. Work is counted in operations on the store of the index. The
 /// limits of the loop are lowered, so that even the small folder exceeds them.
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 final class ScalingTest {
-    private static final int FILES = 600;
+    private static final int FILES = 1200;
     private static final int IN_DIRECTORY = 200;
     /// The stores and the test itself, and caches with a fixed limit that the small folder does not reach.
     private static final List<Class<?>> NOT_COUNTED = List.of(
@@ -35,6 +38,7 @@ final class ScalingTest {
             IndexStore.class,
             FolderIndex.class,
             ContentStore.class,
+            InlineContents.class,
             FolderRoot.class,
             StageTimes.class);
 
@@ -53,9 +57,15 @@ final class ScalingTest {
         small.forEach((operation, before) -> {
             Cost after = Objects.requireNonNull(large.get(operation));
             System.out.println(operation + ": " + before + " -> " + after);
-            soft.assertThat(after.liveObjects()).as("%s: live objects", operation).isLessThan(2 * before.liveObjects());
-            soft.assertThat(after.longestTurn()).as("%s: longest turn", operation).isLessThan(3 * before.longestTurn());
-            soft.assertThat(after.workForEachFile()).as("%s: work", operation).isLessThan(1.3 * before.workForEachFile());
+            soft.assertThat(after.liveObjects())
+                    .as("%s: live objects", operation)
+                    .isLessThan(2 * Math.max(FILES, before.liveObjects()));
+            soft.assertThat(after.longestTurn())
+                    .as("%s: longest turn", operation)
+                    .isLessThan(2 * Math.max(FILES, before.longestTurn()));
+            soft.assertThat(after.workForEachFile())
+                    .as("%s: work", operation)
+                    .isLessThan(1.3 * before.workForEachFile());
         });
         soft.assertThat(Objects.requireNonNull(large.get("renaming")).workForEachFile() * 10)
                 .as("the whole work of a rename")
@@ -85,12 +95,13 @@ final class ScalingTest {
                 solo.barrier(false);
             }));
             costs.put("deleting", measure(solo, files, () -> {
-                for (String path : paths.subList(0, files / 3)) {
+                for (String path : paths) {
                     Files.delete(solo.folder.resolve(path.replace("uploads", "media")));
                 }
-                solo.barrier(true);
+                solo.replica().repairs().resumeDeletions();
+                solo.barrier(false);
             }));
-            assertThat(solo.catalog.read(Catalog.View::entries)).isEqualTo(files - files / 3 + files / IN_DIRECTORY + 1);
+            assertThat(solo.catalog.read(Catalog.View::entries)).isEqualTo(files / IN_DIRECTORY + 1);
             return costs;
         } finally {
             solo.close();

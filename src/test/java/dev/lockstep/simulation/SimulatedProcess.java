@@ -162,11 +162,7 @@ final class SimulatedProcess {
                         this::ended),
                 new FolderReplica.Watching(
                         () -> watch().drain(), directory -> {}, directory -> watch().watchEmpty(directory)),
-                new FolderReplica.Thresholds(
-                        simulation.wholeTreeFilesMin(),
-                        simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1),
-                        simulation.windowMax(),
-                        simulation.changesMax()));
+                simulation.thresholds(simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)));
     }
 
     private void applied(long logIndex) {

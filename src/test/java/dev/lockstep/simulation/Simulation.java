@@ -45,6 +45,7 @@ final class Simulation {
     private static final int VIOLATIONS_MAX = 20;
 
     private final Setting setting;
+    private final boolean isOrderCheckedAcrossKill;
     private final VirtualTime time = new VirtualTime();
     private final RandomGenerator lagRandom;
     private final RandomGenerator transferRandom;
@@ -79,8 +80,10 @@ final class Simulation {
     /// @param paths  in the folder of the first machine
     record Ending(long hash, int steps, long commits, int deaths, List<String> violations, List<RelativePath> paths) {}
 
-    private Simulation(Setting setting, Path snapshots, @Nullable Consumer<String> listener) {
-        this.setting = setting;
+    private Simulation(Script script, Path snapshots, @Nullable Consumer<String> listener) {
+        this.setting = script.setting();
+        this.isOrderCheckedAcrossKill = script.routine().equals(Optional.of(Routine.COPY))
+                && script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Killed);
         this.listener = listener;
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
@@ -107,16 +110,21 @@ final class Simulation {
     }
 
     /// Most directories of a run are small.
-    int wholeTreeFilesMin() {
+    private int wholeTreeFilesMin() {
         return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
-    int windowMax() {
-        return Integer.getInteger("w", FolderReplica.Thresholds.USUAL.windowMax());
-    }
-
-    int changesMax() {
-        return Integer.getInteger("c", FolderReplica.Thresholds.USUAL.changesMax());
+    /// The trees of a run are small, so half of the seeds lower the limits of the heap. A node that restarts with a
+    /// backlog beyond its window keeps no order, as docs/order.md says, so a copy with a kill has the usual limits.
+    FolderReplica.Thresholds thresholds(Duration rescanEvery) {
+        FolderReplica.Thresholds usual = FolderReplica.Thresholds.USUAL;
+        boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;
+        int small = 4 << (int) (setting.seed() / 2 % 3);
+        return new FolderReplica.Thresholds(
+                wholeTreeFilesMin(),
+                rescanEvery,
+                Integer.getInteger("w", isSmall ? small : usual.windowMax()),
+                Integer.getInteger("c", usual.changesMax()));
     }
 
     boolean hasTwoSites() {
@@ -145,7 +153,7 @@ final class Simulation {
     /// @param snapshots a directory for the snapshots of the log
     /// @param listener  told of everything that happens; null for silence
     static Ending run(Script script, Path snapshots, @Nullable Consumer<String> listener) {
-        Simulation simulation = new Simulation(script.setting(), snapshots, listener);
+        Simulation simulation = new Simulation(script, snapshots, listener);
         simulation.play(script);
         List<RelativePath> paths = new ArrayList<>();
         Oracle.eachFile(simulation.machines().getFirst().folder(), RelativePath.ROOT, (path, _) -> paths.add(path));

@@ -1,11 +1,12 @@
 package dev.lockstep.watch;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.watch.RecentPaths.Look;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.lockstep.watch.RecentPaths.Look;
 
 final class RecentPathsTest {
     private static final long SECOND = 1_000_000_000;
