@@ -43,7 +43,7 @@ final class MetricsText {
         figures.add(gauge(
                 "lockstep_loop_longest_task_seconds",
                 "Longest task of the control loop in the last 5 to 10 minutes",
-                longestTask.toNanos() / 1e9));
+                longestTask));
         figures.add(gauge(
                 "lockstep_servers",
                 "Voters that have the folder",
@@ -154,7 +154,7 @@ final class MetricsText {
                         "lockstep_peer_lag",
                         "Commits that a peer does not hold yet; told by the leader only",
                         Labels.of("peer", peer.node()),
-                        peer.lag()))
+                        (double) peer.lag()))
                 .toList();
     }
 
@@ -176,8 +176,12 @@ final class MetricsText {
         return gauge(name, help, isSet ? 1 : 0);
     }
 
-    private static Figure gauge(String name, String help, double value) {
-        return new Figure(name, help, Labels.EMPTY, value);
+    private static Figure gauge(String name, String help, long value) {
+        return new Figure(name, help, Labels.EMPTY, (double) value);
+    }
+
+    private static Figure gauge(String name, String help, Duration value) {
+        return new Figure(name, help, Labels.EMPTY, value.toNanos() / 1e9);
     }
 
     /// @param figures of one name
@@ -188,7 +192,7 @@ final class MetricsText {
         for (Figure one : figures) {
             series.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
                     .labels(one.labels())
-                    .value((double) one.value())
+                    .value(one.value())
                     .build());
         }
         return series.build();

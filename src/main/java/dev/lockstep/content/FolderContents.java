@@ -94,6 +94,10 @@ public final class FolderContents {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt));
     }
 
+    NeighbouringFiles neighbours(ContentStore store) {
+        return new NeighbouringFiles(store, index);
+    }
+
     FolderRoot.Stay stay() {
         return folder.stay();
     }
@@ -189,7 +193,8 @@ public final class FolderContents {
         return stamp != null && stamp.isUnchangedSince(held.stamp());
     }
 
-    private @Nullable OpenContent openHeld(IndexRecord held) throws IOException {
+    @Nullable
+    OpenContent openHeld(IndexRecord held) throws IOException {
         RelativePath path = index.path(held);
         return path == null ? null : openAt(path, held.stamp());
     }

@@ -1,8 +1,6 @@
 package dev.lockstep.edit;
 
 import dev.lockstep.catalog.Catalog;
-/// Walks through a path and all entries below it, children before their directory, and makes the change that
-/// releases each. It keeps only its position, so the catalog may change between two calls. One thread.
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
+/// Walks through a path and all entries below it, children before their directory, and makes the change that
+/// releases each. It keeps only its position, so the catalog may change between two calls. One thread.
 final class ReleaseCursor {
     /// Children after a directory are read again when the cursor returns from it.
     private static final int READ_AHEAD = 16;

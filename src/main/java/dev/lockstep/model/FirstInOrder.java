@@ -1,10 +1,10 @@
 package dev.lockstep.model;
 
 import java.util.Comparator;
-/// Selects the first elements in an order from any number of them (top-k), in memory for those alone. One thread.
 import java.util.List;
 import java.util.PriorityQueue;
 
+/// Selects the first elements in an order from any number of them (top-k), in memory for those alone. One thread.
 public final class FirstInOrder<T> {
     private final Comparator<? super T> order;
     private final int limit;

@@ -1,12 +1,12 @@
 package dev.lockstep.query;
 
 import dev.lockstep.catalog.Catalog;
-/// Bounds the memory of earlier trees ([dev.lockstep.catalog.CatalogAsOf]), which grows with the changes since their
-/// moment. All rewinds and all reads of an earlier moment share it; a request that does not fit is refused.
-/// Thread-safe.
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
+/// Bounds the memory of earlier trees ([dev.lockstep.catalog.CatalogAsOf]), which grows with the changes since their
+/// moment. All rewinds and all reads of an earlier moment share it; a request that does not fit is refused.
+/// Thread-safe.
 public final class PastTreeBudget {
     /// For the tree, and for the selection and the progress of a rewind.
     private static final long BYTES_PER_CHANGE = 80;

@@ -1,10 +1,6 @@
 package dev.lockstep.retention;
 
 import dev.lockstep.catalog.Catalog;
-/// Finds the contents that this node has yet to place, by comparing the catalog with the folder index. Neither has
-/// to fit into memory, and the control loop does none of the work. Thread-safe.
-///
-/// @param compared completes once the catalog has the commits from before this start
 import dev.lockstep.content.FolderContents;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -21,6 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Finds the contents that this node has yet to place, by comparing the catalog with the folder index. Neither has
+/// to fit into memory, and the control loop does none of the work. Thread-safe.
+///
+/// @param compared completes once the catalog has the commits from before this start
 record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<CompletableFuture<Boolean>> compared) {
     private static final int PAGE_ENTRIES = 512;
     private static final Duration PATIENCE = Duration.ofSeconds(10);

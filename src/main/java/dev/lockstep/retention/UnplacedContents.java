@@ -146,8 +146,9 @@ final class UnplacedContents {
                 found.gone.add(content);
             }
         }
-        boolean isSilent =
-                keepers.leaving().filter(holders.unreached()::contains).isPresent();
+        boolean isSilent = keepers.leaving()
+                .filter(one -> holders.unreached().contains(one))
+                .isPresent();
         if (isSilent ? isUnheldAgain : keepers.isLeavingWith(having)) {
             found.leaving++;
             if (found.someLeaving.size() < Redundancy.NAMED_MAX) {

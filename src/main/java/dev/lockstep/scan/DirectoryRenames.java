@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
 /// Follows the rename of a replicated directory without a walk through it. The index knows files by their directory's
 /// inode, so nothing below has changed. Only comparisons that the rename may have overtaken are repeated: see
 /// [RecentPaths]. Owned by the control loop.
-import java.util.stream.Stream;
-
 final class DirectoryRenames {
     private static final long DRAIN_EVERY_NANOS = 250_000_000;
 

@@ -56,6 +56,7 @@ public final class SecureStream implements Stream {
     /// Runs the TLS handshake, in which both sides prove their keys.
     ///
     /// @throws IOException if the key of either side is not accepted; the stream is then closed
+    @SuppressWarnings("MustBeClosedChecker") // the arena lives as long as the stream, whose close frees it
     public SecureStream(PlainStream line, Tls tls, Admission admission) throws IOException {
         this.line = line;
         this.engine = tls.engine();

@@ -3,6 +3,7 @@ package dev.lockstep.transfer;
 import com.google.protobuf.ByteString;
 import dev.lockstep.content.Chunk;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.NeighbouringFiles;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
@@ -168,9 +169,10 @@ final class ContentCalls {
 
     private Bytes readTogether(Wire.Has asked) throws IOException {
         Wire.Together.Builder answer = Wire.Together.newBuilder();
+        NeighbouringFiles files = store.neighbours();
         long bytes = 0;
         for (ByteString digest : asked.getDigestsList()) {
-            try (OpenContent content = store.open(new Digest(Messages.copy(digest)))) {
+            try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
                 bytes += content == null ? 0 : content.sizeBytes();
                 if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
                     ByteBuffer whole = ByteBuffer.allocate((int) content.sizeBytes());

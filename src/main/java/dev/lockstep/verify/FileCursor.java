@@ -1,8 +1,6 @@
 package dev.lockstep.verify;
 
 import dev.lockstep.index.FolderIndex;
-/// Walks through the files of the folder index, with one page of them in memory. It ends at the file that was the
-/// last one when it was opened, so that a folder that keeps growing cannot prolong it indefinitely. One thread.
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.model.Content;
@@ -11,6 +9,8 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Walks through the files of the folder index, with one page of them in memory. It ends at the file that was the
+/// last one when it was opened, so that a folder that keeps growing cannot prolong it indefinitely. One thread.
 final class FileCursor {
     static final int PAGE_RECORDS = 512;
 

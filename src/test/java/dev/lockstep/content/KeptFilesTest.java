@@ -19,9 +19,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-/// A kept file is read once, until it changes.
 import org.junit.jupiter.api.io.TempDir;
 
+/// A kept file is read once, until it changes.
 final class KeptFilesTest {
     @TempDir
     Path directory;

@@ -53,7 +53,7 @@ final class CatchingUpIT {
                         "bash",
                         "-c",
                         "truncate -s 4G disk.raw; exec 3<>disk.raw; while :; do printf x >&3; sleep 0.02; done")
-                .directory(image.getParent().toFile())
+                .directory(host.folder().resolve("vm").toFile())
                 .start();
         try {
             Await.until("the image is written to", SOON, () -> Files.exists(image) && Files.size(image) > 0);

@@ -1,7 +1,6 @@
 package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// A server joins a folder that needs a snapshot and many fetches, with the default heap. The soak has a million files.
 
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// A server joins a folder that needs a snapshot and many fetches, with the default heap. The soak has a million files.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeFolderIT {
     private static final int FILES = Effort.of(30_000, 1_000_000);

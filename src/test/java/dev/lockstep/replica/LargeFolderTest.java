@@ -1,7 +1,6 @@
 package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Folders with many more files than the control loop keeps on the heap. Its limits are lowered to make them small.
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.linux.Errno;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Folders with many more files than the control loop keeps on the heap. Its limits are lowered to make them small.
 final class LargeFolderTest {
     private static final int WINDOW = 32;
     private static final int FILES = 10 * WINDOW;

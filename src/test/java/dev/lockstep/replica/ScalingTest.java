@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
-/// Compares a folder with one that is ten times as large: the control loop may keep no more objects alive, work no
-/// longer in one turn, and work no more for each file. Work is counted in operations on the store of the index. The
-/// limits of the loop are lowered, so that even the small folder exceeds them.
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Compares a folder with one that is ten times as large: the control loop may keep no more objects alive, work no
+/// longer in one turn, and work no more for each file. Work is counted in operations on the store of the index. The
+/// limits of the loop are lowered, so that even the small folder exceeds them.
 final class ScalingTest {
     private static final int FILES = 1200;
     private static final int IN_DIRECTORY = 200;

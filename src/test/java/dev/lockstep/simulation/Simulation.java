@@ -123,8 +123,8 @@ final class Simulation {
         return new FolderReplica.Thresholds(
                 wholeTreeFilesMin(),
                 rescanEvery,
-                Integer.getInteger("w", isSmall ? small : usual.windowMax()),
-                Integer.getInteger("c", usual.changesMax()));
+                isSmall ? small : usual.windowMax(),
+                isSmall && setting.seed() % 4 == 1 ? small : usual.changesMax());
     }
 
     boolean hasTwoSites() {

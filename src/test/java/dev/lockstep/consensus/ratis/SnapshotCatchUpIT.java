@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Members and newcomers that catch up by a snapshot.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@SuppressWarnings("NullAway.Init") // each test starts the cluster that it needs
 final class SnapshotCatchUpIT {
     private static final int SNAPSHOT_ENTRIES = 20;
     private static final int SLOW_BYTES_PER_SECOND = 100_000;
