@@ -88,9 +88,9 @@ record HistoryReader(OrderedStore.Records records) {
         return supersededAfter(from, limit);
     }
 
-    List<HistoryRecord> supersededSince(long logIndex) {
+    List<HistoryRecord> supersededSince(long logIndex, int limit) {
         Revision first = new Revision(logIndex + 1, 0);
-        return supersededAfter(Keys.superseded(first, EntryId.ROOT, Revision.NONE), Integer.MAX_VALUE);
+        return supersededAfter(Keys.superseded(first, EntryId.ROOT, Revision.NONE), limit);
     }
 
     private List<HistoryRecord> supersededAfter(Bytes from, int limit) {

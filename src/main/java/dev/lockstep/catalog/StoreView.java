@@ -236,8 +236,8 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public List<HistoryRecord> supersededSince(long logIndex) {
-        return new HistoryReader(records).supersededSince(logIndex);
+    public List<HistoryRecord> supersededSince(long logIndex, int limit) {
+        return new HistoryReader(records).supersededSince(logIndex, limit);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.model.FirstInOrder;
+import java.util.Comparator;
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -52,6 +55,9 @@ final class AfterPowerLoss {
     private static final int REVISIONS_MAX = 64;
 
     private static final int FETCH_SECONDS_MAX = 30;
+    /// Only the first revisions after the last sync point can have reached the folder before the loss. The node may
+    /// have received any number of later ones since it started again.
+    private static final int RECENT_MAX = 20_000;
 
     private final PowerLoss loss;
     private final Catalog catalog;
@@ -136,7 +142,7 @@ final class AfterPowerLoss {
     void restoreBeginnings() {
         Map<EntryId, Content> next = new HashMap<>();
         for (HistoryRecord line :
-                catalog.walk(view -> view.supersededSince(loss.syncedIndex())).reversed()) {
+                catalog.walk(view -> view.supersededSince(loss.syncedIndex(), RECENT_MAX)).reversed()) {
             if (line.state().isPresent() && line.state().get().content() instanceof Content.File old) {
                 Entry live = catalog.read(view -> view.entry(line.entry()));
                 Content later = next.put(line.entry(), old);
@@ -293,13 +299,14 @@ final class AfterPowerLoss {
         if (recent == null) {
             Map<Long, HistoryRecord> found = new HashMap<>();
             catalog.walk(view -> {
-                view.supersededSince(loss.syncedIndex()).forEach(revision -> add(revision, found));
+                view.supersededSince(loss.syncedIndex(), RECENT_MAX).forEach(revision -> add(revision, found));
+                FirstInOrder<Entry> changed = new FirstInOrder<>(Comparator.comparing(Entry::changed), RECENT_MAX);
                 view.forEachEntry(entry -> {
-                    if (entry.content() instanceof Content.File
-                            && entry.changed().logIndex() > loss.syncedIndex()) {
-                        view.latest(entry).ifPresent(revision -> add(revision, found));
+                    if (entry.content() instanceof Content.File && entry.changed().logIndex() > loss.syncedIndex()) {
+                        changed.add(entry);
                     }
                 });
+                changed.toList().forEach(entry -> view.latest(entry).ifPresent(revision -> add(revision, found)));
                 return true;
             });
             recent = found;
@@ -338,8 +345,8 @@ final class AfterPowerLoss {
         for (RelativePath one : now == null || now.isRoot() ? Set.of(path) : new LinkedHashSet<>(List.of(now, path))) {
             revisions.addAll(catalog.read(view -> view.history(one, REVISIONS_MAX)));
         }
-        HistoryRecord placed = recent().get(stamp.mtimeNanos());
-        if (placed != null && revisions.isEmpty()) {
+        HistoryRecord placed = revisions.isEmpty() ? recent().get(stamp.mtimeNanos()) : null;
+if (placed != null) {
             revisions.add(placed);
         }
         // No file of this node was placed from a loser.

@@ -3,6 +3,7 @@ package dev.lockstep.cli.client;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
@@ -177,7 +178,11 @@ final class HttpCall extends InputStream {
     private void await(int operation, Duration longest) throws IOException {
         channel.keyFor(selector).interestOps(operation);
         selector.selectedKeys().clear();
-        if (selector.select(longest.toMillis()) == 0) {
+        int ready = selector.select(longest.toMillis());
+        if (ready == 0 && Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("stopped while waiting for the node's answer");
+        }
+        if (ready == 0) {
             throw new SocketTimeoutException("no answer within " + longest.toSeconds() + " s");
         }
     }

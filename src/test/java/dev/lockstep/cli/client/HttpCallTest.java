@@ -1,5 +1,7 @@
 package dev.lockstep.cli.client;
 
+import java.net.SocketTimeoutException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,6 +74,19 @@ final class HttpCallTest {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nfourrest");
         assertThat(client().get("/v1/status").text()).isEqualTo("four");
         assertThat(request.get()).startsWith("GET /v1/status HTTP/1.1\r\nHost: localhost\r\n");
+    }
+
+    /// Callers repeat a request after a timeout, and would never stop.
+    @Test
+    void interruptIsNotReportedAsATimeout() {
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> client().get("/v1/status"))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class);
+        } finally {
+            boolean _ = Thread.interrupted();
+        }
     }
 
     @Test
