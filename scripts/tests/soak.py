@@ -172,7 +172,7 @@ class Site:
     # --- programs ---
 
     def fill(self, folder: Folder) -> None:
-        """Gives the first folder many files that no program changes, and waits until they are in a snapshot."""
+        """Gives the first folder many files that no program changes."""
         chance = random.Random(0)
         for i in range(ARCHIVE_FILES):
             path, content = f"archive/{i // 100}/{i}", chance.randbytes(ARCHIVE_FILE_BYTES)
@@ -181,7 +181,6 @@ class Site:
                 file.write(content)
             self.archive[FIRST][path] = digest(content)
         until("the archive is committed", lambda: folder.ask("/v1/sync", {}).get("done"))
-        until("the archive is in a snapshot", lambda: folder.ask("/v1/status").get("snapshotIndex", 0) > 0)
 
     def employ(self, folder: Folder, ledger: list[Confirmed]) -> Writer:
         writer = Writer(folder, f"writer{len(self.writers)}", self.chance.randrange(1 << 30), ledger)
@@ -452,6 +451,8 @@ def soak(site: Site, options: argparse.Namespace) -> None:
     site.fill(site.machines[0].folders[FIRST])
     site.admit(site.add("server", folders))
     site.admit(site.add("witness" if options.witness else "server"), site.add("reader"))
+    for machine in site.machines:
+        assert machine.folders[FIRST].ask("/v1/status")["snapshotIndex"] > 0, f"{machine.name} has no snapshot"
     names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]
     troubles, left, rounds = Troubles(site), [], 0
     site.is_writing.set()
