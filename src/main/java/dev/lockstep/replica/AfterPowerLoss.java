@@ -1,8 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.model.FirstInOrder;
-import java.util.Comparator;
-
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
@@ -20,6 +17,7 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.FirstInOrder;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -33,6 +31,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -141,8 +140,8 @@ final class AfterPowerLoss {
     /// Copies lost ones again from the revisions that begin with them.
     void restoreBeginnings() {
         Map<EntryId, Content> next = new HashMap<>();
-        for (HistoryRecord line :
-                catalog.walk(view -> view.supersededSince(loss.syncedIndex(), RECENT_MAX)).reversed()) {
+        for (HistoryRecord line : catalog.walk(view -> view.supersededSince(loss.syncedIndex(), RECENT_MAX))
+                .reversed()) {
             if (line.state().isPresent() && line.state().get().content() instanceof Content.File old) {
                 Entry live = catalog.read(view -> view.entry(line.entry()));
                 Content later = next.put(line.entry(), old);
@@ -302,7 +301,8 @@ final class AfterPowerLoss {
                 view.supersededSince(loss.syncedIndex(), RECENT_MAX).forEach(revision -> add(revision, found));
                 FirstInOrder<Entry> changed = new FirstInOrder<>(Comparator.comparing(Entry::changed), RECENT_MAX);
                 view.forEachEntry(entry -> {
-                    if (entry.content() instanceof Content.File && entry.changed().logIndex() > loss.syncedIndex()) {
+                    if (entry.content() instanceof Content.File
+                            && entry.changed().logIndex() > loss.syncedIndex()) {
                         changed.add(entry);
                     }
                 });
@@ -346,7 +346,7 @@ final class AfterPowerLoss {
             revisions.addAll(catalog.read(view -> view.history(one, REVISIONS_MAX)));
         }
         HistoryRecord placed = revisions.isEmpty() ? recent().get(stamp.mtimeNanos()) : null;
-if (placed != null) {
+        if (placed != null) {
             revisions.add(placed);
         }
         // No file of this node was placed from a loser.

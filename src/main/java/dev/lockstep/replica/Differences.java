@@ -49,8 +49,7 @@ final class Differences {
         this.index = index;
         this.isAfterPowerLoss = isAfterPowerLoss;
         this.logIndex = catalog.appliedIndex();
-        this.mayHaveSurplus = isAfterPowerLoss
-                || catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != index.entries());
+        this.mayHaveSurplus = isAfterPowerLoss;
     }
 
     /// Compares until it has found a page of differences, or has ended.
@@ -82,6 +81,9 @@ final class Differences {
             }
         }
         if (some.size() < AT_ONCE) {
+            // Counted last, because entries may have been placed during the comparison.
+            long recorded = index.entries();
+            mayHaveSurplus |= catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != recorded);
             records = index.all();
         } else {
             lastEntry = some.getLast().id();

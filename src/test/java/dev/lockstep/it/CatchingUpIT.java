@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 final class CatchingUpIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    /// At its receive rate the newcomer would need minutes for the large file. Deleting the file ends the wait.
+    /// Over the slow link the newcomer would need minutes for the large file. The test then deletes it.
     @Test
     void newcomerIsReportedUntilItHasTheFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
@@ -26,8 +26,10 @@ final class CatchingUpIT {
             one.shell("echo small > shared/page; head -c 50000000 /dev/urandom > shared/video");
             one.start("init", "--folder", one.folder().toString());
             one.done("sync");
-            two.beFar();
-            two.begin(two.joining(one.invite(), "--receive-rate", "1Mbit"));
+            // Not by `receive-rate`, which applies only once the node has measured the link.
+            assertThat(one.shell("tc qdisc add dev eth0 root tbf rate 2mbit burst 32kb latency 50ms"))
+                    .isEmpty();
+            two.beginToJoin(one.invite());
             two.awaitLine(" of 50.0 MB, about ");
 
             assertThat(readiness(two)).startsWith("not ready");
@@ -38,6 +40,7 @@ final class CatchingUpIT {
             assertThat(one.done("sync", "--all", "--json")).contains("\"joining\":[\"server2\"]");
 
             Files.delete(one.folder().resolve("video"));
+            assertThat(one.shell("tc qdisc del dev eth0 root")).isEmpty();
             two.awaitLine("this node votes");
             Await.until("the newcomer is ready", SOON, () -> readiness(two).startsWith("ready"));
             assertThat(two.folder().resolve("page")).hasContent("small");

@@ -140,7 +140,7 @@ final class KnownFailuresTest {
         acts(6523.232, 1, new UserStep.Open(11, at("~a"), Opening.TRUNCATE), 0);
         acts(6523.512, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 3);
         assertShows(
-                new Setting(107558, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true),
+                new Setting(107562, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true),
                 "node 1 has at a: file 644  (.*), wanted: file 645 \\S+ \\1");
     }
 
