@@ -454,10 +454,10 @@ def soak(site: Site, options: argparse.Namespace) -> None:
     for machine in site.machines:
         assert machine.folders[FIRST].ask("/v1/status")["snapshotIndex"] > 0, f"{machine.name} has no snapshot"
     names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]
-    troubles, left, rounds = Troubles(site), [], 0
+    troubles, left, rounds, began = Troubles(site), [], 0, time.monotonic()
     site.is_writing.set()
     # Named troubles run once at least, however slow the machine is.
-    while time.monotonic() - BEGAN < 60 * options.minutes or rounds < (len(names) if options.troubles else 1):
+    while time.monotonic() - began < 60 * options.minutes or rounds < (len(names) if options.troubles else 1):
         left = left or (list(names) if options.troubles else site.chance.sample(names, len(names)))
         rounds += 1
         say(f"round {rounds}: {left[0]}")
