@@ -16,6 +16,7 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
@@ -28,6 +29,17 @@ import org.jspecify.annotations.Nullable;
 record MembersFile(Path directory) {
     private static final String NAME = "members";
     private static final String CONFIGURATION = "raft-meta.conf";
+
+    static MembersFile of(RaftServer.Division division) {
+        return new MembersFile(
+                division.getRaftStorage().getStorageDir().getRoot().toPath());
+    }
+
+    /// Whether the list that Ratis has stored is the one of that log index.
+    boolean isStored(long logIndex) throws IOException {
+        return Files.exists(file())
+                && LogEntryProto.parseFrom(Files.readAllBytes(file())).getIndex() == logIndex;
+    }
 
     /// Stores the committed members; durable on return. Ratis has already written its own file.
     void keep(long logIndex, RaftConfigurationProto members) throws IOException {

@@ -171,8 +171,9 @@ public final class RatisConsensus implements Consensus {
         }
         kept.endInterruptedPromotion(config.self());
         long lastClosedIndex = ReplayedSegments.lastIndex(home.resolve("current"));
-        // A joining node has no vote until the leader makes it a voter.
-        List<RaftPeer> peers = config.members().isEmpty()
+        // A joining node has no vote until the leader makes it a voter. Ratis also falls back to this list while a
+        // snapshot replaces the stored one, and a founder must not elect itself then.
+        List<RaftPeer> peers = config.members().isEmpty() || !kept.known().isEmpty()
                 ? List.of(RaftMembers.learner(config.self()))
                 : config.members().stream().map(RaftMembers::peer).toList();
         Parameters parameters = new Parameters();

@@ -15,11 +15,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -82,13 +84,28 @@ final class StoredEntries {
     }
 
     private InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
-        InstallSnapshotReplyProto reply = server.installSnapshot(part);
+        RaftServer.Division division = division(part.getServerRequest());
+        InstallSnapshotReplyProto reply = server.installSnapshot(withoutKnownMembers(part, division));
         if (part.getSnapshotChunk().getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
             ReceivedParts.removeAllBut(
-                    division(part.getServerRequest()).getRaftStorage(),
-                    part.getSnapshotChunk().getRequestId());
+                    division.getRaftStorage(), part.getSnapshotChunk().getRequestId());
         }
         return reply;
+    }
+
+    /// For each part that lists the members, Ratis 3.3.0 removes its own list and then sets it again, without a lock.
+    /// An election that begins in between uses an earlier list, and stops the log if this node is no voter in it.
+    private static InstallSnapshotRequestProto withoutKnownMembers(
+            InstallSnapshotRequestProto part, RaftServer.Division division) throws IOException {
+        if (!part.hasLastRaftConfigurationLogEntryProto()) {
+            return part;
+        }
+        LogEntryProto members = part.getLastRaftConfigurationLogEntryProto();
+        boolean isKnown = division.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(members))
+                && MembersFile.of(division).isStored(members.getIndex());
+        return isKnown
+                ? part.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+                : part;
     }
 
     /// Ratis moves the file with the vote into place; only syncing the directory makes that durable.

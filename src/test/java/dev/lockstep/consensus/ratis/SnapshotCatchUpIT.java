@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -172,5 +174,18 @@ final class SnapshotCatchUpIT {
         long index = cluster.state(leader).appliedIndex();
         cluster.await("it has caught up", () -> cluster.state(member).appliedIndex() >= index);
         assertThat(cluster.state(member).tape()).isEqualTo(cluster.state(leader).tape());
+    }
+
+    /// While Ratis replaces the list of members, it falls back to an earlier one, and an election would use that.
+    @Test
+    void snapshotWithTheSameMembersDoesNotReplaceTheirList() throws IOException {
+        beginSlowTransfer();
+        RaftServer.Division division = ((RatisConsensus) cluster.log(follower)).division;
+        RaftConfiguration before = division.getRaftConf();
+
+        toFollower.limit(Integer.MAX_VALUE);
+        awaitCaughtUp(follower);
+
+        assertThat(division.getRaftConf()).isSameAs(before);
     }
 }

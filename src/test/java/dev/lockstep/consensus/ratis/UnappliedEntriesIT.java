@@ -46,7 +46,8 @@ final class UnappliedEntriesIT {
                 cluster.await(
                         "the slow one has all in its log",
                         () -> division.getRaftLog().getFlushIndex() >= ENTRIES);
-                assertThat(inMemory(division)).hasSizeLessThan(ENTRIES / 5);
+                // The entries of a request are dropped just after they are flushed.
+                cluster.await("few are in memory", () -> inMemory(division).size() < ENTRIES / 5);
             }
             cluster.await("all is applied", () -> state.appliedIndex() >= ENTRIES);
             assertThat(state.failures()).isEmpty();
