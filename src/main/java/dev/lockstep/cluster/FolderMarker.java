@@ -69,6 +69,19 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
     }
 
+    /// Whether a state directory belongs to another store than a folder's marker names. False if either cannot be
+    /// read: the start of the node reports that.
+    public static boolean isOfAnotherStore(Path folder, Path state) {
+        try {
+            Optional<StoreId> marked = read(folder).map(FolderMarker::store);
+            Optional<StoreId> found =
+                    Identity.read(state).map(identity -> identity.self().store());
+            return marked.isPresent() && found.isPresent() && !marked.equals(found);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     /// Whether two folders belong to the same cluster.
     public static boolean isSameCluster(Path one, Path other) throws IOException {
         Optional<UUID> cluster = read(one).map(FolderMarker::cluster);

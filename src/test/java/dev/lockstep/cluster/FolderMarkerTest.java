@@ -6,6 +6,8 @@ import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.linux.Errno;
+import dev.lockstep.model.Address;
+import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.StoreId;
@@ -59,6 +61,23 @@ final class FolderMarkerTest {
         assertThat(FolderMarker.read(place)).contains(marker);
         assertThat(FolderMarker.isIn(place)).isTrue();
         assertThat(place).isEmptyDirectory();
+    }
+
+    @Test
+    void stateDirectoryOfAnotherFolderIsRecognized() throws Exception {
+        marker.write(new DurableFiles(), place, hidden);
+        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isFalse();
+
+        writeIdentity(marker.store());
+        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isFalse();
+
+        writeIdentity(new StoreId("ffeeddccbbaa9988"));
+        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isTrue();
+    }
+
+    private void writeIdentity(StoreId store) throws IOException {
+        Member self = new Member(marker.node(), store, new Address("127.0.0.1", 8001));
+        new Identity(marker.cluster(), self, List.of(self), 0).write(new DurableFiles(), hidden);
     }
 
     /// A kill may leave the attribute beside the file.
