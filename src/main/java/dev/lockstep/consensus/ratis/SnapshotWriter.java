@@ -5,9 +5,13 @@ import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.periodic.Futures;
 import dev.lockstep.state.DurableFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
@@ -91,7 +95,7 @@ final class SnapshotWriter {
             DurableFiles files = new DurableFiles();
             files.sync(unfinished);
             FailPoint.SNAPSHOT_WRITTEN.reach();
-            MD5Hash digest = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
+            MD5Hash digest = md5(unfinished);
             Futures.get(state.syncPoint(applied.getIndex()));
             FailPoint.SNAPSHOT_SYNCED.reach();
             MD5FileUtil.saveMD5File(target.toFile(), digest);
@@ -106,6 +110,15 @@ final class SnapshotWriter {
         } finally {
             finish(written);
         }
+    }
+
+    /// The method of Ratis 3.3.0 maps the whole file, which counts as resident memory, and fails beyond 2 GiB.
+    static MD5Hash md5(Path file) throws IOException {
+        MessageDigest digest = MD5FileUtil.newMD5();
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        return MD5Hash.newInstance(digest.digest());
     }
 
     private synchronized void finish(@Nullable SingleFileSnapshotInfo written) {
