@@ -1283,7 +1283,8 @@ components:
         rule: {type: [string, 'null'], description: Its text}
         replicated: {type: boolean}
         generated: {type: [string, 'null'], description: The rule by which the file gets no conflict copies}
-        problems: {type: array, items: {type: string}, description: Lines that have no effect}
+        problems: {type: array, items: {type: string}, description: Lines of `.lockstepignore` that have no effect}
+        generatedProblems: {type: array, items: {type: string}, description: Lines of `.lockstepgenerated` that have no effect}
     History:
       type: object
       properties:

@@ -69,6 +69,17 @@ def escape_sequences_reach_no_terminal():
         assert "[31m" in said and all(letter.isprintable() or letter == "\n" for letter in said), (command, said)
 
 
+def lists_may_be_saved_on_windows():
+    for name, text in ((".lockstepmarks", "before\u00a0 7\u00a0\r\n"), (".lockstepgenerated", "./cache/\r\n")):
+        with open(f"shared/{name}", "wb") as file:
+            file.write(text.encode("utf-16"))
+    assert lockstep("sync")[0] == 0
+    assert lockstep("mark")[1].split()[:2] == ["before", "7"]
+    for command in (["ignored", "cache/page"], ["doctor"]):
+        said = lockstep(*command)[1]
+        assert ".lockstepgenerated: line 1 matches nothing here" in said, (command, said)
+
+
 def name_with_an_at_sign_is_no_file_of_arguments():
     write("./types", "--help")
     assert lockstep("cat", "@types") == (0, "@types")
@@ -83,7 +94,7 @@ def main():
         os.chmod("bin/lockstep", 0o755)
         assert lockstep("sync")[0] == 0
         run_all(*map(completes, reversed(SHELLS)), escape_sequences_reach_no_terminal,
-                name_with_an_at_sign_is_no_file_of_arguments)
+                lists_may_be_saved_on_windows, name_with_an_at_sign_is_no_file_of_arguments)
 
 
 if __name__ == "__main__":

@@ -1,9 +1,13 @@
 package dev.lockstep.api;
 
 import dev.lockstep.model.Address;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.SavedText;
 import dev.lockstep.state.InvalidConfiguration;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -38,13 +42,13 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
 
     /// Reads the two files.
     public static HttpsConfig of(Address address, Path certificate, Path key) throws InvalidConfiguration {
-        try (InputStream in = Files.newInputStream(certificate)) {
+        try (InputStream in = certificates(certificate)) {
             List<? extends Certificate> chain =
                     List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
             if (chain.isEmpty()) {
                 throw new InvalidConfiguration("no certificate is in " + certificate);
             }
-            Matcher found = PEM_KEY.matcher(Files.readString(key));
+            Matcher found = PEM_KEY.matcher(pem(Files.readAllBytes(key)));
             if (!found.find()) {
                 throw new InvalidConfiguration("no private key in PKCS #8 is in " + key
                         + "; convert it: openssl pkcs8 -topk8 -nocrypt -in " + key);
@@ -62,6 +66,17 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         } catch (GeneralSecurityException | IllegalArgumentException unfit) {
             throw new InvalidConfiguration(certificate + " and " + key + " cannot be used: " + unfit.getMessage());
         }
+    }
+
+    /// A file that is not PEM may have a certificate in DER.
+    private static InputStream certificates(Path file) throws IOException {
+        byte[] saved = Files.readAllBytes(file);
+        String text = pem(saved);
+        return new ByteArrayInputStream(text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved);
+    }
+
+    private static String pem(byte[] saved) {
+        return String.join("\n", SavedText.of(Bytes.wrap(saved)).lines()) + "\n";
     }
 
     /// Reads the files again.

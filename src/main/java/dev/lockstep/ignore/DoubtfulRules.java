@@ -7,6 +7,7 @@ import dev.lockstep.folder.Kind;
 import dev.lockstep.ignore.IgnoreRules.Rule;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.SavedText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,9 +24,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Finds lines of `.lockstepignore` that are valid in gitignore(5) but match nothing, because the author assumed
-/// another syntax. The files that they seem to name are replicated. The lines are not reinterpreted, only reported
-/// together with the correct form.
+/// Finds lines that are valid in gitignore(5) but match nothing, because the author assumed another syntax, or pasted
+/// an invisible character. The lines are not reinterpreted, only reported together with the correct form.
 public final class DoubtfulRules {
     private static final int DOUBTS_MAX = 20;
     private static final int CHECKED_EVERY = 256;
@@ -73,7 +73,7 @@ public final class DoubtfulRules {
     public static List<String> find(IgnoreRules rules, FolderRoot root, Duration patience) {
         List<Doubt> doubts = new ArrayList<>();
         for (Rule rule : rules.rules()) {
-            if (doubts.size() < DOUBTS_MAX) {
+            if (doubts.size() < DOUBTS_MAX && rule.withoutInvisibleEnd().isEmpty()) {
                 doubt(rule, root.location()).ifPresent(doubts::add);
             }
         }
@@ -87,6 +87,22 @@ public final class DoubtfulRules {
                 .filter(at -> doubts.get(at).isClear() || search.missing.get(at))
                 .mapToObj(at -> text(doubts.get(at), search.isWhole))
                 .toList();
+    }
+
+    /// How a pattern was probably meant.
+    ///
+    /// @param reason why the pattern does not match the files that it seems to name
+    public record Correction(List<String> lines, String reason) {}
+
+    /// Judges one pattern by its form alone, without a folder.
+    public static Optional<Correction> correction(String pattern) {
+        return IgnoreRules.parse(Bytes.utf8(pattern)).rules().stream()
+                .filter(rule -> rule.withoutInvisibleEnd().isEmpty())
+                .flatMap(rule -> doubt(rule, Path.of("/")).stream())
+                .filter(doubt ->
+                        doubt.isClear() || SavedText.invisibleCharacter(pattern).isPresent())
+                .map(doubt -> new Correction(doubt.right(), doubt.reason()))
+                .findFirst();
     }
 
     private static String text(Doubt doubt, boolean isCertain) {
@@ -108,9 +124,16 @@ public final class DoubtfulRules {
             String western = new String(bytes.unsafeArray(), WESTERN);
             return Optional.of(Doubt.of(rule, "save the file as UTF-8", List.of(western), true));
         }
+        if (text.contains("\0")) {
+            // PowerShell's `>>` appends UTF-16 to any file.
+            List<String> narrow = List.of(text.replace("\0", "").strip());
+            return Optional.of(Doubt.of(rule, "it is UTF-16: save the whole file as UTF-8", narrow, true))
+                    .filter(_ -> !narrow.getFirst().isEmpty());
+        }
         String sign = text.startsWith("!") ? "!" : "";
         String plain = TRAILING.matcher(text.substring(sign.length())).replaceFirst("");
-        return misread(rule, plain, folder)
+        return invisible(rule, plain)
+                .or(() -> misread(rule, plain, folder))
                 .or(() -> several(rule, plain).filter(Doubt::isClear))
                 .or(() -> otherLetters(rule, plain))
                 .or(() -> several(rule, plain))
@@ -120,6 +143,16 @@ public final class DoubtfulRules {
     private static Doubt excepted(Doubt doubt) {
         List<String> right = doubt.right().stream().map(line -> "!" + line).toList();
         return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
+    }
+
+    /// Names may have such characters, but hardly begin with one.
+    private static Optional<Doubt> invisible(Rule rule, String text) {
+        String ordinary = SavedText.withOrdinarySpaces(text).strip();
+        boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
+                .isPresent();
+        return SavedText.invisibleCharacter(text)
+                .filter(_ -> !ordinary.isEmpty() && !ordinary.startsWith("#"))
+                .map(character -> Doubt.of(rule, "it has " + character, List.of(ordinary), isFirst));
     }
 
     private static Optional<Doubt> misread(Rule rule, String text, Path folder) {
@@ -186,9 +219,10 @@ public final class DoubtfulRules {
         long clear = parts.stream()
                 .filter(part -> part.endsWith("/") || (part.contains("*") && part.length() > 1))
                 .count();
+        long anchored = parts.stream().filter(part -> part.startsWith("/")).count();
         return parts.size() < 2 || text.contains("\\")
                 ? Optional.empty()
-                : Optional.of(Doubt.of(rule, "a line is one rule", parts, clear > 1));
+                : Optional.of(Doubt.of(rule, "a line is one rule", parts, clear > 1 || anchored > 1));
     }
 
     /// Unicode encodes many letters in two ways that look the same.

@@ -78,6 +78,24 @@ public final class IgnoreRules implements IgnoredPaths {
             return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
+        /// No-break spaces at the end of a line are ignored, like ordinary ones. The line also stays a rule as it is
+        /// written, because a name may end with one.
+        Optional<Rule> withoutInvisibleEnd() {
+            String decoded = bytes().toUtf8();
+            int end = decoded.length();
+            while (end > 0
+                    && SavedText.withOrdinarySpaces(decoded.substring(end - 1, end))
+                            .matches(" ?")) {
+                end--;
+            }
+            String removed = decoded.substring(end);
+            String rest = text.substring(0, text.length() - Bytes.utf8(removed).size());
+            return SavedText.invisibleCharacter(removed).isEmpty() || rest.endsWith("\\")
+                    ? Optional.empty()
+                    : Optional.of(new Rule(line, rest))
+                            .filter(rule -> !rule.matcher().isEmpty());
+        }
+
         /// @param path one character for each byte
         boolean matches(String path, boolean isDirectory) {
             return path.contains(literal) && matcher.isMatch(path, isDirectory, true);
@@ -139,11 +157,12 @@ public final class IgnoreRules implements IgnoredPaths {
                 problems.add("line " + line + " has too many asterisks and is no rule");
             } else if (rule.matcher().isEmpty()) {
                 problems.add("line " + line + " is no rule: " + shown(rule.bytes()));
-            } else if (rules.size() == RULES_MAX) {
+            } else if (rules.size() >= RULES_MAX) {
                 problems.add("line " + line + " and the following are left out: more than " + RULES_MAX + " rules");
                 break;
             } else {
                 rules.add(rule);
+                rule.withoutInvisibleEnd().ifPresent(rules::add);
             }
         }
         return new IgnoreRules(rules, problems);

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder. Any thread.
@@ -48,7 +49,8 @@ public final class IgnoreCheck {
     /// @param rule       its text; may be an exception (`!`)
     /// @param replicated whether the cluster has the path
     /// @param generated  the rule by which the file gets no conflict copies; null if it gets them
-    /// @param problems   lines of the file that have no effect, with the reason
+    /// @param problems   lines of `.lockstepignore` that have no effect, with the reason
+    /// @param generatedProblems the same for `.lockstepgenerated`
     public record Ruling(
             String path,
             boolean ignored,
@@ -56,9 +58,19 @@ public final class IgnoreCheck {
             @Nullable String rule,
             boolean replicated,
             @Nullable String generated,
-            List<String> problems) {
+            List<String> problems,
+            List<String> generatedProblems) {
         public Ruling {
             problems = List.copyOf(problems);
+            generatedProblems = List.copyOf(generatedProblems);
+        }
+
+        /// The problems of both files, each after the name of its file.
+        public List<String> allProblems() {
+            return Stream.concat(
+                            problems.stream().map(problem -> IgnoreRules.FILE + ": " + problem),
+                            generatedProblems.stream().map(problem -> GeneratedFiles.FILE + ": " + problem))
+                    .toList();
         }
     }
 
@@ -76,7 +88,8 @@ public final class IgnoreCheck {
                 decision.map(IgnoreRules.Decision::text).orElse(null),
                 isReplicated,
                 path.isRoot() || isDirectory ? null : generatedBy(path),
-                problems(IgnoreRules.FILE));
+                problems(IgnoreRules.FILE),
+                problems(GeneratedFiles.FILE));
     }
 
     private @Nullable String generatedBy(RelativePath path) throws IOException {

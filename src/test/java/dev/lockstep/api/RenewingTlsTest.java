@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.lockstep.model.Address;
+import dev.lockstep.model.SavedForm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -92,6 +93,18 @@ final class RenewingTlsTest {
                     == 404;
         } catch (SSLException untrusted) {
             return false;
+        }
+    }
+
+    @Test
+    void certificateAndKeyMayBeSavedInAnyForm() throws Exception {
+        HttpsConfig clean = made("clean").config(ANY);
+        for (SavedForm form : SavedForm.values()) {
+            Path certificate = Files.write(home.resolve("certificate"), form.of(Files.readString(clean.certificate())));
+            Path key = Files.write(home.resolve("key"), form.of(Files.readString(clean.key())));
+            assertThat(HttpsConfig.of(ANY, certificate, key).isSame(clean))
+                    .as("%s", form)
+                    .isTrue();
         }
     }
 }

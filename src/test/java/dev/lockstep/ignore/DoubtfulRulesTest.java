@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.SavedForm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lines that ignore nothing, since people took their syntax for another one, are named with how to write them.
@@ -172,5 +175,38 @@ class DoubtfulRulesTest {
                 .singleElement()
                 .asString()
                 .startsWith("does line 1 match anything: ./f? If not, write /f");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void listInAnyFormHasTheSameRules(SavedForm form) throws IOException {
+        Bytes saved = Bytes.wrap(form.of("# Logs\n*.log\n\nbuild/\n!keep.log\n"));
+        IgnoreRules rules = IgnoreRules.parse(saved);
+
+        assertThat(rules.isIgnored(RelativePath.of("a.log"), false)).isTrue();
+        assertThat(rules.isIgnored(RelativePath.of("build"), true)).isTrue();
+        assertThat(rules.isIgnored(RelativePath.of("keep.log"), false)).isFalse();
+        assertThat(new GeneratedFiles(saved).rule(RelativePath.of("a.log"))).isPresent();
+        assertThat(rules.problems()).isEmpty();
+        assertThat(doubts(saved, PATIENCE)).isEmpty();
+    }
+
+    @Test
+    void nameThatEndsWithANoBreakSpaceStaysIgnored() {
+        assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
+                .isTrue();
+    }
+
+    @Test
+    void invisibleCharactersInARuleAreNamed() throws IOException {
+        make("my notes/", "at 9\u202fAM.png");
+        assertThat(doubts("\u00a0*.log\nmy\u00a0notes/\nat 9\u202fAM.png\n\ufeff*.tmp\n*\0.\0o\0\n"))
+                .satisfiesExactly(
+                        doubt -> assertThat(doubt)
+                                .startsWith("line 1")
+                                .endsWith("write *.log (it has a no-break space (U+00A0))"),
+                        doubt -> assertThat(doubt).startsWith("line 2").contains("write my notes/"),
+                        doubt -> assertThat(doubt).startsWith("line 4").contains("U+FEFF"),
+                        doubt -> assertThat(doubt).startsWith("line 5").contains("save the whole file as UTF-8"));
     }
 }

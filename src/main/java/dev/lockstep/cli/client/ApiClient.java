@@ -8,6 +8,7 @@ import dev.lockstep.cli.config.Folders;
 import dev.lockstep.cli.config.InstalledService;
 import dev.lockstep.cli.text.ProgressLine;
 import dev.lockstep.model.Address;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
@@ -51,13 +52,21 @@ public final class ApiClient {
     /// The response to a request. Whoever reads an error gets [Refused], so that no command takes it for data.
     public static final class Answer {
         private final int statusCode;
+        private final Bytes bytes;
         private final String body;
         private final String revision;
 
-        private Answer(int statusCode, String body, String revision) {
+        private Answer(int statusCode, Bytes bytes, String revision) {
             this.statusCode = statusCode;
-            this.body = body;
+            this.bytes = bytes;
+            this.body = bytes.toUtf8();
             this.revision = revision;
+        }
+
+        /// The body of a successful answer, without a conversion.
+        Bytes bytes() throws Refused {
+            requireSuccess();
+            return bytes;
         }
 
         /// Of the file in the body; empty for other answers.
@@ -421,8 +430,7 @@ public final class ApiClient {
 
     private static Answer whole(OpenAnswer opened) throws IOException {
         try (HttpCall body = opened.body()) {
-            return new Answer(
-                    opened.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8), body.revision());
+            return new Answer(opened.statusCode(), Bytes.wrap(body.readAllBytes()), body.revision());
         }
     }
 

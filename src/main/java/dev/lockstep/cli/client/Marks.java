@@ -1,5 +1,7 @@
 package dev.lockstep.cli.client;
 
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.SavedText;
 import dev.lockstep.query.Listing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,11 +41,10 @@ public final class Marks {
                 .findFirst()
                 .map(Listing.ListedEntry::revision)
                 .orElse("");
-        String text = required(client.get("/v1/files/" + FILE + "?revision=" + revision))
-                .text();
+        Bytes saved = required(client.get("/v1/files/" + FILE + "?revision=" + revision))
+                .bytes();
         marks.revision = revision;
-        // An editor may have put a byte order mark in front.
-        text.replaceFirst("^\ufeff", "").lines().forEach(marks.lines::add);
+        marks.lines.addAll(SavedText.of(saved).lines());
         return marks;
     }
 

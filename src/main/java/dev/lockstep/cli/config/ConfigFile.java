@@ -6,7 +6,6 @@ import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +63,6 @@ public record ConfigFile(Path path, Map<String, String> values) {
             "https-certificate",
             "https-key");
 
-    private static final Pattern LINE_END = Pattern.compile("\\r\\n?");
     private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
     /// Lines of users who do not know TOML.
     private static final Pattern SETTING =
@@ -90,15 +88,15 @@ public record ConfigFile(Path path, Map<String, String> values) {
     }
 
     public static ConfigFile read(Path path) throws InvalidConfiguration {
-        Bytes saved;
+        SavedText saved;
         try {
-            saved = SavedText.utf8(Bytes.wrap(Files.readAllBytes(path)));
+            saved = TomlFile.read(path);
         } catch (IOException unreadable) {
             throw new InvalidConfiguration("cannot read the configuration " + path
                     + (Files.exists(path) ? " as user " + System.getProperty("user.name") : "")
                     + ": name it with --config, or make one by `lockstep init` or `lockstep join`");
         }
-        String text = text(saved);
+        String text = saved.text();
         TomlParseResult parsed = Toml.parse(text);
         if (parsed.hasErrors()) {
             TomlParseError error = parsed.errors().getFirst();
@@ -118,31 +116,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
             }
             values.put(key, String.valueOf(parsed.get(List.of(key))));
         }
-        if (!isUtf8(saved)) {
-            requireWellRead(path, values);
-        }
+        TomlFile.requireCertain(path, saved, values.values());
         return new ConfigFile(path, values);
-    }
-
-    /// Text that is not valid UTF-8 is decoded as Windows-1252.
-    private static String text(Bytes saved) {
-        String text = isUtf8(saved) ? saved.toUtf8() : new String(saved.unsafeArray(), Charset.forName("windows-1252"));
-        return LINE_END.matcher(text).replaceAll("\n");
-    }
-
-    private static boolean isUtf8(Bytes saved) {
-        return Bytes.utf8(saved.toUtf8()).equals(saved);
-    }
-
-    /// If the encoding was guessed wrong, a new folder would get a wrong name. An existing path proves the guess.
-    private static void requireWellRead(Path path, Map<String, String> values) throws InvalidConfiguration {
-        List<String> doubtful = values.values().stream()
-                .filter(value -> value.chars().anyMatch(letter -> letter >= 0x80))
-                .toList();
-        if (!doubtful.isEmpty() && doubtful.stream().noneMatch(value -> Files.exists(Path.of(value)))) {
-            throw new InvalidConfiguration(path + ": the letters of \"" + doubtful.getFirst()
-                    + "\" cannot be told for certain; save the file as UTF-8");
-        }
     }
 
     /// Suggests a correction for a line without quotes, with other quotes, or with a colon.
@@ -204,7 +179,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
     ///
     /// @return whether the file has changed
     public boolean write() throws IOException {
-        String before = Files.exists(path) ? text(SavedText.utf8(Bytes.wrap(Files.readAllBytes(path)))) : null;
+        String before = Files.exists(path) ? TomlFile.read(path).text() : null;
         String text = before == null ? explained() : before;
         TomlParseResult kept = Toml.parse(text);
         for (Map.Entry<String, String> value : values.entrySet()) {

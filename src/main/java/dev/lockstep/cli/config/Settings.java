@@ -1,6 +1,7 @@
 package dev.lockstep.cli.config;
 
 import dev.lockstep.model.Address;
+import dev.lockstep.model.SavedText;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -75,12 +77,18 @@ final class Settings {
     <T> T get(String key, String usual, Function<String, T> parser) throws InvalidConfiguration {
         Setting setting = written.get(key);
         try {
-            return parser.apply(setting == null ? usual : setting.text());
+            return parser.apply(setting == null ? usual : withoutInvisible(setting.text()));
         } catch (IllegalArgumentException malformed) {
             throw setting == null
                     ? new InvalidConfiguration(String.valueOf(malformed.getMessage()))
                     : wrong(setting, String.valueOf(malformed.getMessage()));
         }
+    }
+
+    private static String withoutInvisible(String text) {
+        return SavedText.invisibleCharacter(text).isEmpty()
+                ? text
+                : SavedText.withOrdinarySpaces(text).strip();
     }
 
     private static InvalidConfiguration wrong(Setting setting, String reason) {
@@ -105,6 +113,14 @@ final class Settings {
         if (Files.exists(path)) {
             return path.toAbsolutePath().normalize();
         }
+        Optional<String> invisible = SavedText.invisibleCharacter(text);
+
+        if (invisible.isPresent() && !isBelowExisting(path)) {
+            throw wrong(
+                    setting,
+                    "there is no " + text + ", which has " + invisible.get() + "; write it like "
+                            + withoutInvisible(text));
+        }
         String meant = text.strip()
                 .replaceFirst("^~(?=/|$)", home())
                 .replaceFirst("^\\$(HOME\\b|\\{HOME})", home())
@@ -122,6 +138,17 @@ final class Settings {
                             + ", where lockstep was started; write the whole path, such as /srv/shared");
         }
         return path.toAbsolutePath().normalize();
+    }
+
+    /// Whether all components of a path that have an invisible character exist.
+    private static boolean isBelowExisting(Path path) {
+        Path rest = path;
+        while (rest != null
+                && SavedText.invisibleCharacter(String.valueOf(rest.getFileName()))
+                        .isEmpty()) {
+            rest = rest.getParent();
+        }
+        return rest == null || Files.exists(rest);
     }
 
     /// Like [#path], for a file that must be readable. Opens it, because `Files.isReadable` ignores the capabilities

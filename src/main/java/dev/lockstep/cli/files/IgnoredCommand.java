@@ -46,9 +46,9 @@ public final class IgnoredCommand implements Callable<Integer> {
                 IgnoreCheck.Ruling answer = response.as(IgnoreCheck.Ruling.class);
                 System.out.println(isJson ? response.text() : text(answer) + generated(answer));
                 isAll &= answer.ignored();
-                problems.addAll(answer.problems());
+                problems.addAll(answer.allProblems());
             }
-            problems.forEach(problem -> System.err.println("lockstep: " + FILE + ": " + problem));
+            problems.forEach(problem -> System.err.println("lockstep: " + problem));
             return isAll ? ExitCode.OK : ExitCode.FAILED;
         });
     }

@@ -1,6 +1,8 @@
 package dev.lockstep.cli.hooks;
 
+import dev.lockstep.cli.config.TomlFile;
 import dev.lockstep.cli.text.Amount;
+import dev.lockstep.model.SavedText;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
@@ -53,7 +57,8 @@ public record Hook(
     static List<Hook> read(Path file, Map<Path, String> mounted, Consumer<String> warn) throws InvalidConfiguration {
         try {
             requireOwn(file);
-            TomlParseResult parsed = Toml.parse(file);
+            SavedText saved = TomlFile.read(file);
+            TomlParseResult parsed = Toml.parse(saved.text());
             if (parsed.hasErrors()) {
                 throw new InvalidConfiguration(
                         file + ": " + parsed.errors().getFirst().toString());
@@ -65,12 +70,19 @@ public record Hook(
                             file + ": " + name + " belongs below the name of a hook, such as" + " [reload-nginx]");
                 }
                 String where = file + ", [" + name + "]: ";
-                hooks.add(hook(where, name, table, mounted, line -> warn.accept(where + line)));
+                Hook hook = hook(where, name, table, mounted, line -> warn.accept(where + line));
+                TomlFile.requireCertain(file, saved, hook.texts());
+                hooks.add(hook);
             }
             return hooks;
         } catch (IOException unreadable) {
             throw new InvalidConfiguration("cannot read the hooks " + file + ": " + unreadable.getMessage());
         }
+    }
+
+    private List<String> texts() {
+        return Stream.concat(Stream.of(run, Objects.toString(folder, "")), paths.stream())
+                .toList();
     }
 
     private static void requireOwn(Path file) throws IOException, InvalidConfiguration {
@@ -106,7 +118,10 @@ public record Hook(
         } else if (table.contains("paths")) {
             throw new InvalidConfiguration(where + "write a list: paths = [\"nginx/\"]");
         }
-        paths.forEach(pattern -> checkPattern(pattern, mounted, warn));
+        new HookPaths(mounted).problems(paths).forEach(warn);
+        SavedText.invisibleCharacter(run)
+                .ifPresent(character ->
+                        warn.accept("run has " + character + ", which the shell does not take for a space"));
         try {
             return new Hook(
                     name,
@@ -124,20 +139,13 @@ public record Hook(
         if (value != null && !(value instanceof String path && path.startsWith("/"))) {
             throw new IllegalArgumentException("write the whole path of the folder: folder = \"/srv/photos\"");
         }
-        return value == null ? null : Path.of(value.toString());
-    }
-
-    private static void checkPattern(String pattern, Map<Path, String> mounted, Consumer<String> warn) {
-        mounted.forEach((directory, meant) -> {
-            if ((pattern + "/").startsWith(directory + "/")) {
-                String right = meant + pattern.substring(directory.toString().length());
-                warn.accept("paths begin at the top of the folder, so " + pattern + " matches nothing; "
-                        + (right.length() < 2 ? "leave paths out" : "write \"" + right + "\""));
-            }
-        });
-        if (pattern.startsWith("./")) {
-            warn.accept("the path " + pattern + " matches nothing; write \"" + pattern.substring(1) + "\"");
+        if (value == null) {
+            return null;
         }
+        Path typed = Path.of(value.toString());
+        return Files.exists(typed)
+                ? typed
+                : Path.of(SavedText.withOrdinarySpaces(value.toString()).strip());
     }
 
     private static boolean parseAtStart(@Nullable Object value, Consumer<String> warn) {
@@ -150,7 +158,9 @@ public record Hook(
     }
 
     private static Duration timeout(@Nullable Object value, Consumer<String> warn) {
-        Duration given = value == null ? USUAL_TIMEOUT : Duration.ofSeconds(Amount.seconds(value.toString(), 1));
+        Duration given = value == null
+                ? USUAL_TIMEOUT
+                : Duration.ofSeconds(Amount.seconds(SavedText.withOrdinarySpaces(value.toString()), 1));
         if (given.isZero()) {
             warn.accept("timeout = " + value + " would end every command at once, and is taken as "
                     + USUAL_TIMEOUT.toMinutes() + " minutes; write it like \"12h\"");

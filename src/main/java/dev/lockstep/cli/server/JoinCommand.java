@@ -15,7 +15,9 @@ import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.Joining;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.model.Address;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Precedence;
+import dev.lockstep.model.SavedText;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.NodeConfig;
@@ -219,9 +221,15 @@ public final class JoinCommand implements Callable<Integer> {
         try {
             String given = token;
             if (given.equals("-")) {
-                given = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+                // ISO 8859-1 keeps each byte.
+                String line =
+                        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1)).readLine();
+                byte[] saved = Objects.requireNonNullElse(line, "").getBytes(StandardCharsets.ISO_8859_1);
+                // In UTF-16, big-endian, the line ends with the first half of the line end.
+                int size = saved.length > 0 && saved[saved.length - 1] == 0 ? saved.length & ~1 : saved.length;
+                given = SavedText.of(Bytes.wrap(saved).slice(0, size)).text();
             }
-            return Invitation.parse(given == null ? "" : given.strip());
+            return Invitation.parse(SavedText.withOrdinarySpaces(given).strip());
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(String.valueOf(malformed.getMessage()));
         }

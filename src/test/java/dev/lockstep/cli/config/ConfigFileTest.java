@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.model.SavedForm;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigFileTest {
     @TempDir
@@ -101,5 +104,14 @@ class ConfigFileTest {
         assertThatThrownBy(() -> ConfigFile.read(path))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContaining("no such key: foldr; did you mean folder?");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fileInAnyFormHasTheSameValues(SavedForm form) throws IOException, InvalidConfiguration {
+        String text = "# It's mine\n\u00a0id\u00a0= \"web1\"\nfolder =\u202f'/srv/a\u00a0b'\n";
+        Path path = Files.write(directory.resolve("lockstep.toml"), form.of(text));
+
+        assertThat(ConfigFile.read(path).values()).isEqualTo(Map.of("id", "web1", "folder", "/srv/a\u00a0b"));
     }
 }

@@ -207,7 +207,7 @@ class SettingsTest {
                 "folder = /srv/shared|FILE, line 4|folder = \"/srv/shared\"",
                 "folder = \u201c/srv/shared\u201d|FILE, line 4|folder = \"/srv/shared\"",
                 "folder: /srv/shared|FILE, line 5|folder = \"/srv/shared\"",
-                "folder\u00a0= \"/srv/shared\"|FILE, line 5|folder = \"/srv/shared\"",
+                "folder = \"/nowhere\u00a0\"|folder in FILE|a no-break space (U+00A0); write it like /nowhere",
                 "foldr = \"/srv/shared\"|FILE: no such key: foldr|did you mean folder?",
                 "HISTORY_AGE = \"3d\"|FILE: no such key: HISTORY_AGE|did you mean history-age?",
                 "ID = \"web1\"|FILE: no such key: ID|did you mean id?",

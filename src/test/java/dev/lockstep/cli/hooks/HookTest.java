@@ -3,8 +3,10 @@ package dev.lockstep.cli.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.model.SavedForm;
 import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.json.JsonMapper;
 
 final class HookTest {
@@ -137,5 +142,63 @@ final class HookTest {
         assertThat(HookState.read(directory.resolve("other"))).isNull();
         Files.writeString(file, "{");
         assertThatThrownBy(() -> HookState.read(file)).hasMessageContaining("remove it");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fileInAnyFormNamesTheSameHook(SavedForm form) throws Exception {
+        String text = "# Reload\n[reload]\npaths\u00a0= [\u00a0\"nginx/\"]\nrun = \"true\"\ntimeout = \"5\u00a0m\"\n";
+        Path file = Files.write(file(""), form.of(text));
+
+        assertThat(read(file))
+                .containsExactly(new Hook("reload", List.of("nginx/"), "true", false, Duration.ofMinutes(5)));
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void commandInAnUnknownEncodingIsRefused() throws Exception {
+        Charset western = Charset.forName("windows-1252");
+        assertThat(read(Files.writeString(file(""), "# f\u00fcr nginx\n[a]\nrun = \"true\"", western)))
+                .hasSize(1);
+
+        Path file = Files.writeString(file(""), "[a]\nrun = \"touch gr\u00fcn\"", western);
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("save the file as UTF-8");
+    }
+
+    @Test
+    void noBreakSpaceInACommandIsNamed() throws Exception {
+        assertThat(read(file("[a]\nrun = \"nginx\u00a0-t\""))).hasSize(1);
+        assertThat(warnings).singleElement().asString().contains("run has a no-break space (U+00A0)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '%',
+            value = {
+                "' /nginx/'|write \"/nginx/\"",
+                "'\u00a0/nginx/'|write \"/nginx/\" (it has a no-break space",
+                "'/my\u00a0site/'|write \"/my site/\" (it has a no-break space",
+                "'/nginx/, /certs/'|write \"/nginx/\", \"/certs/\"",
+                "'/a.conf /b.conf'|write \"/a.conf\", \"/b.conf\"",
+                "'*.{pem,key}'|write \"*.pem\", \"*.key\"",
+                "'./nginx/'|write \"/nginx/\"",
+                "'nginx\\sites'|write \"nginx/sites\"",
+                "'../nginx/'|cannot have ..",
+                "'/'|not a valid pattern",
+                "'#nginx'|a comment",
+                "'/.lockstepignore'|leave paths out",
+                "'!/tmp/'|only exceptions"
+            })
+    void pathsThatCannotMatchAreReported(String paths, String advice) throws Exception {
+        assertThat(read(file("[a]\nrun = \"true\"\npaths = [" + paths + "]"))).hasSize(1);
+        assertThat(warnings).singleElement().asString().contains(advice);
+    }
+
+    @Test
+    void usualPathsAreNotReported() throws Exception {
+        var _ = read(
+                file("[a]\nrun = \"true\"\npaths = ['/My Documents/', '*.pem', '!/tmp/', '/a/**/b', '/nginx/\u00a0']"));
+        assertThat(warnings).isEmpty();
     }
 }
