@@ -1,14 +1,43 @@
 # shellcheck shell=bash
 # Sourced by the scripts that build: sets JAVA_HOME to a JDK 25, and the options of Maven's own Java.
 
-for candidate in "${JAVA_HOME:-/none}" /usr/lib/jvm/* ""; do
-  if [ -x "$candidate/bin/javac" ] && grep -qs '^JAVA_VERSION="25' "$candidate/release"; then
-    break
+# The directories that may have a JDK, in the order of preference.
+jdk_candidates() {
+  local program
+  echo "${JAVA_HOME:-}"
+  type -a -P javac java | while IFS= read -r program; do
+    program=$(readlink -f -- "$program")
+    echo "${program%/bin/*}"
+  done || true
+  printf '%s\n' /usr/lib/jvm/*
+}
+
+jdk_install_command() {
+  if command -v dnf >/dev/null; then
+    echo "dnf install java-25-openjdk-devel"
+  elif grep -qs '^VERSION_CODENAME=\(bullseye\|bookworm\)' /etc/os-release; then
+    echo "apt install extrepo && extrepo enable temurin && apt update && apt install temurin-25-jdk"
+  else
+    echo "apt install openjdk-25-jdk-headless"
   fi
-done
-if [ -z "$candidate" ]; then
-  echo "${0##*/}: no JDK 25 in JAVA_HOME or /usr/lib/jvm; CONTRIBUTING.md says how to install one" >&2
+}
+
+select_jdk() {
+  local candidate version one found=
+  while IFS= read -r candidate; do
+    [ -r "${candidate:-/none}/release" ] || continue
+    version=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$candidate/release")
+    one="Java $version in $(readlink -f -- "$candidate")"
+    if [ "${version%%.*}" = 25 ]; then
+      [ ! -x "$candidate/bin/javac" ] || { export JAVA_HOME=$candidate && return; }
+      one+=" (without javac)"
+    fi
+    [[ "$found, " == *"$one, "* ]] || found+="${found:+, }$one"
+  done < <(jdk_candidates)
+  echo "${0##*/}: a JDK 25 is needed, but JAVA_HOME, PATH and /usr/lib/jvm have ${found:-no Java};" \
+    "install it as root: $(jdk_install_command)" >&2
   exit 1
-fi
-export JAVA_HOME=$candidate
+}
+
+select_jdk
 export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED}

@@ -7,6 +7,7 @@ import dev.lockstep.model.NodeId;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.PortHolder;
+import dev.lockstep.state.PortPurpose;
 import dev.lockstep.state.RunningTime;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
@@ -35,8 +36,8 @@ record ThisRun(
         DurableFiles files = new DurableFiles();
         StateDirectory directory = life.add(StateDirectory.open(config.home(), machine, files));
         PortHolder ports = new PortHolder(machine);
-        ports.requireFree("HTTP", config.http());
-        ports.requireFree("Raft", config.bound());
+        ports.requireFree(PortPurpose.HTTP, config.http());
+        ports.requireFree(config.hasKeys() ? PortPurpose.RAFT : PortPurpose.RAFT.setBy("--peers"), config.bound());
         LocalStore own = LocalStore.open(config.home(), files);
         LastRun lastRun = LastRun.follow(config.home(), machine, files, InstantSource.system());
         JoinTerms terms = JoinTerms.read(config.state());

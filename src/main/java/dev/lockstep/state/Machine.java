@@ -104,6 +104,11 @@ public record Machine(Path proc, String fileNameEncoding) {
         return Escaped.of(Bytes.utf8(name)) + " (pid " + pid + ")";
     }
 
+    /// Whether a process runs this program.
+    public boolean isLockstep(long pid) {
+        return line(proc.resolve(pid + "/cmdline")).orElse("").contains("\0dev.lockstep.cli.Lockstep\0");
+    }
+
     /// @return the process that holds the lock on the directory; empty if unknown
     Optional<Long> lockHolder(DirectoryId directory) {
         List<String> locks;

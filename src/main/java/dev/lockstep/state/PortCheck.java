@@ -7,7 +7,7 @@ public final class PortCheck {
     private PortCheck() {}
 
     /// @throws StartRefused if the port is in use; names the port and the program
-    public static void requireFree(String purpose, Address address) throws StartRefused {
+    public static void requireFree(PortPurpose purpose, Address address) throws StartRefused {
         new PortHolder(Machine.real()).requireFree(purpose, address);
     }
 }

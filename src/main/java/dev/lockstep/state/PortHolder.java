@@ -21,9 +21,8 @@ public final class PortHolder {
 
     /// Binds the address briefly to check that it is free.
     ///
-    /// @param purpose such as `HTTP`, for the message
     /// @throws StartRefused if the port is in use (names the program), or the machine does not have the address
-    public void requireFree(String purpose, Address address) throws StartRefused {
+    public void requireFree(PortPurpose purpose, Address address) throws StartRefused {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(address.host(), address.port()));
@@ -33,20 +32,25 @@ public final class PortHolder {
     }
 
     /// The message for the administrator when binding an address has failed.
-    public String inUse(String purpose, Address address, IOException failure) {
+    private String inUse(PortPurpose purpose, Address address, IOException failure) {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
             return address.host() + " is no address of this machine: name one that `ip address` shows"
-                    + (purpose.equals("Raft")
+                    + (purpose.equals(PortPurpose.RAFT)
                             ? ", or, if a router forwards it to this machine, name it by --advertise"
                             : "");
         }
         Set<String> sockets = sockets(address.port());
-        String which = purpose + " port " + address.port() + " (" + address + ")";
+        String which = purpose.name() + " port " + address.port() + " (" + address + ")";
         if (sockets.isEmpty()) {
-            return "cannot listen on " + which + ": " + failure.getMessage() + "; choose another";
+            return "cannot listen on " + which + ": " + failure.getMessage() + "; choose another with "
+                    + purpose.option();
         }
-        String who = holder(sockets).map(machine::program).orElse("a program of another user");
-        return which + " is in use by " + who + "; end that program or choose another port";
+        String who = holder(sockets).map(this::program).orElse("a program of another user");
+        return which + " is in use by " + who + "; stop that program, or choose another port with " + purpose.option();
+    }
+
+    private String program(long pid) {
+        return machine.program(pid) + (machine.isLockstep(pid) ? ", which is a Lockstep node" : "");
     }
 
     /// @return the process that listens on the port; empty if there is none, or it belongs to another user

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands and scripts that root runs, with files and names of other users.
@@ -61,5 +62,39 @@ final class CommandsIT {
                 Duration.ofMinutes(1));
 
         assertThat(ended.output()).isEqualTo("lockstep\n");
+    }
+
+    /// In a mount namespace whose only Java is a directory that claims a version.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "17.0.9|javac|./lockstep --version|have Java 17.0.9 in HOME/jdk; install it as root: ",
+                "17.0.9|javac|./test RulesTest|have Java 17.0.9 in HOME/jdk; install it as root: ",
+                "25.0.1|jar|./test RulesTest|have Java 25.0.1 in HOME/jdk (without javac); install it as root: ",
+                "25.0.1|javac|. scripts/build/jdk.sh; echo chosen: $JAVA_HOME|chosen: HOME/jdk",
+                "17.0.9|javac|cp lockstep $0; $0/lockstep|only Java 17.0.9 in HOME/jdk was found; set JAVA_HOME, or install it: apt "
+            })
+    void javaThatWasFoundIsNamed(String version, String tool, String command, String expected, @TempDir Path home)
+            throws Exception {
+        Scripts.assumeRoot();
+        String script = """
+                mkdir -p $0/jdk/bin
+                install /bin/false $0/jdk/bin/java
+                install /bin/false $0/jdk/bin/%s
+                echo 'JAVA_VERSION="%s"' > $0/jdk/release
+                mount --mkdir -t tmpfs none /usr/lib/jvm
+                unset JAVA_HOME
+                PATH=$0/jdk/bin:/usr/bin:/bin
+                %s""".formatted(tool, version, command);
+
+        Shell.Ended ended = Shell.run(
+                Scripts.ROOT,
+                List.of("unshare", "--mount", "bash", "-ec", script, home.toString()),
+                Duration.ofMinutes(1));
+
+        assertThat(ended.output())
+                .contains(expected.replace("HOME/", home + "/"))
+                .hasLineCount(1);
     }
 }

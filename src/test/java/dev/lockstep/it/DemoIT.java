@@ -26,6 +26,7 @@ final class DemoIT {
                 assertThat(folder.resolve("hello.txt")).hasContent("Hello World!");
                 assertThat(folder.resolve("large")).hasBinaryContent(large);
             }
+            assertThat(Launch.command(home, "demo").output()).contains("a demo is already running in data (pid ");
         }
     }
 }

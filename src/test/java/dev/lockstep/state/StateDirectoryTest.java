@@ -203,16 +203,17 @@ final class StateDirectoryTest {
         int port = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", port);
-            assertThatThrownBy(() -> ports.requireFree("HTTP", address))
+            assertThatThrownBy(() -> ports.requireFree(PortPurpose.HTTP, address))
                     .isInstanceOf(StartRefused.class)
                     .hasMessageContaining("HTTP port " + port)
+                    .hasMessageEndingWith("choose another port with --http")
                     .hasMessageContaining("java " + here())
                     .message()
                     .doesNotContain("\n");
             assertThat(ports.pid(port)).contains(ProcessHandle.current().pid());
             assertThat(taken.isClosed()).isFalse();
         }
-        ports.requireFree("HTTP", new Address("127.0.0.1", port));
+        ports.requireFree(PortPurpose.HTTP, new Address("127.0.0.1", port));
         assertThat(ports.pid(port)).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.demo;
 
+import dev.lockstep.state.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,20 @@ final class DemoRecord {
     private static final String PID = "demo.pid";
 
     private DemoRecord() {}
+
+    /// @throws IOException if another demo runs in that directory
+    static void requireNoneRunning(Path data) throws IOException {
+        Path file = data.resolve(".lockstep").resolve(PID);
+        String pid = Files.isReadable(file) ? Files.readString(file).strip() : "";
+        // The file of a demo that was killed stays, and its pid may have been used again.
+        if (pid.matches("\\d{1,9}")
+                && Long.parseLong(pid) != ProcessHandle.current().pid()
+                && Machine.real().isLockstep(Long.parseLong(pid))) {
+            throw new IOException(
+                    "a demo is already running in " + data + " (pid " + pid + "): use it, or stop it with `kill " + pid
+                            + "`; a second demo needs its own --data, --raft-port and --http-port");
+        }
+    }
 
     /// Records the settings of the first start. Later starts must use the same ones, because the members know each
     /// other by their ports.

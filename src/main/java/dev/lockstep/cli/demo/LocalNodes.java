@@ -4,6 +4,7 @@ import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.text.ProgressLine;
 import dev.lockstep.model.Address;
 import dev.lockstep.state.PortCheck;
+import dev.lockstep.state.PortPurpose;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -91,8 +92,9 @@ final class LocalNodes {
 
     void requirePorts() throws StartRefused {
         for (int node = 1; node <= size(); node++) {
-            PortCheck.requireFree("Raft", new Address("127.0.0.1", peerPorts.get(node - 1)));
-            PortCheck.requireFree("HTTP", new Address("127.0.0.1", apiPort(node)));
+            PortCheck.requireFree(
+                    PortPurpose.RAFT.setBy("--raft-port"), new Address("127.0.0.1", peerPorts.get(node - 1)));
+            PortCheck.requireFree(PortPurpose.HTTP.setBy("--http-port"), new Address("127.0.0.1", apiPort(node)));
         }
     }
 

@@ -14,6 +14,7 @@ import dev.lockstep.overview.ClusterView;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.PortCheck;
+import dev.lockstep.state.PortPurpose;
 import dev.lockstep.state.StateDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -62,7 +63,8 @@ class ExitCodeTest {
     void takenPortIsTriedAgain() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", taken.getLocalPort());
-            assertThat(code(() -> PortCheck.requireFree("HTTP", address))).isEqualTo(ExitCode.FAILED);
+            assertThat(code(() -> PortCheck.requireFree(PortPurpose.HTTP, address)))
+                    .isEqualTo(ExitCode.FAILED);
         }
     }
 
