@@ -2,7 +2,6 @@ package dev.lockstep.cluster;
 
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Bytes;
-import dev.lockstep.model.SavedText;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
@@ -14,7 +13,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -22,8 +23,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// carries an HMAC (RFC 2104) over the keys of its sender and its receiver. TLS has proven both keys, so the proof is
 /// of no use on any other connection.
 ///
-/// The file may have several secrets, one in each line; two machines need one in common. It is read for each message,
-/// so a change needs no restart. Thread-safe.
+/// The file may have several secrets ([SecretFile]); two machines need one in common. It is read for each message, so
+/// a change needs no restart. Thread-safe.
 public record Secret(Path file) {
     /// Whoever answers at a listed address receives a proof, and can try secrets against it at leisure.
     static final int LENGTH_MIN = 32;
@@ -35,6 +36,26 @@ public record Secret(Path file) {
     /// @throws IOException if the file has no usable secret; the message says how to make one
     public void require() throws IOException {
         var _ = secrets();
+    }
+
+    /// A member with such a file runs, but admits nobody.
+    public boolean hasOnlyComments() throws IOException {
+        return read().hasOnlyComments();
+    }
+
+    /// Why a member with this file admits nobody; empty if the file has a usable secret.
+    public Optional<String> problem() {
+        try {
+            require();
+            return Optional.empty();
+        } catch (IOException unusable) {
+            return Optional.of("`lockstep up` cannot add machines through this one: " + unusable.getMessage());
+        }
+    }
+
+    /// See [SecretFile#doubts].
+    public List<String> doubts() throws IOException {
+        return read().doubts();
     }
 
     /// The message with the proofs that its sender knows the secrets.
@@ -72,23 +93,36 @@ public record Secret(Path file) {
     }
 
     private List<String> secrets() throws IOException {
-        Bytes saved = read();
-        List<String> secrets = SavedText.utf8(saved)
-                .toUtf8()
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .toList();
-        if (saved.size() > FILE_BYTES_MAX || secrets.size() > SECRETS_MAX) {
-            throw unusable("has more than " + SECRETS_MAX + " lines or " + FILE_BYTES_MAX + " bytes");
+        SecretFile saved = read();
+        if (saved.hasOnlyComments()) {
+            throw unusable("has only comments, and a comment is not a secret");
         }
-        if (secrets.isEmpty() || secrets.stream().anyMatch(secret -> secret.length() < LENGTH_MIN)) {
-            throw unusable("needs " + LENGTH_MIN + " random characters or more in each line");
+        if (saved.secrets().isEmpty()) {
+            throw unusable("is empty");
+        }
+        if (saved.secrets().size() > SECRETS_MAX) {
+            throw unusable("has more than " + SECRETS_MAX + " secrets");
+        }
+        List<String> secrets = new ArrayList<>();
+        for (SecretFile.Line line : saved.secrets()) {
+            if (!secrets.addAll(
+                    line.forms().filter(form -> form.length() >= LENGTH_MIN).toList())) {
+                throw unusable("needs " + LENGTH_MIN + " random characters or more in each line that is not a comment"
+                        + " (\"# text\"), and line " + line.number() + " is shorter");
+            }
         }
         return secrets;
     }
 
-    private Bytes read() throws IOException {
+    private SecretFile read() throws IOException {
+        Bytes saved = bytes();
+        if (saved.size() > FILE_BYTES_MAX) {
+            throw unusable("has more than " + FILE_BYTES_MAX + " bytes");
+        }
+        return new SecretFile(saved);
+    }
+
+    private Bytes bytes() throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return Bytes.wrap(in.readNBytes(FILE_BYTES_MAX + 1));
         } catch (NoSuchFileException missing) {

@@ -5,6 +5,7 @@ import dev.lockstep.cluster.JoinTerms;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.cluster.Promotion;
 import dev.lockstep.cluster.Seats;
+import dev.lockstep.cluster.Secret;
 import dev.lockstep.consensus.PeerCalls.Target;
 import dev.lockstep.consensus.transport.PeerPort;
 import dev.lockstep.model.Member;
@@ -25,6 +26,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         JoinTerms terms = run.terms();
         Member self = endpoint.self();
         if (config.hasKeys()) {
+            config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
             // Readers learn the addresses of each other from the voters.
             PeerQuestions questions = agreement.questions();
             Supplier<List<NodeId>> told =
@@ -64,6 +66,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         PeerPort port = endpoint.port();
         Seats seats = new Seats(endpoint.self(), agreement.consensus(), port);
         if (config.hasKeys()) {
+
             port.serve(BootstrapAnswers.PREFIX, answers.service(config.secret(), port));
             port.serve(Seats.ASK, (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
         }

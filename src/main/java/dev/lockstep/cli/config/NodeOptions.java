@@ -15,6 +15,7 @@ import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.NodeHome;
 import dev.lockstep.state.PortCheck;
+import dev.lockstep.state.PortPurpose;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -258,8 +259,12 @@ public final class NodeOptions {
         NodeConfig config = member(home, listen, api, new Tuning.Fixed(ReloadableSettings.values(settings)));
         var _ = RateOptions.limits(settings);
         config.check(Machine.real());
-        if (config.secret().isPresent()) {
-            config.secret().get().require();
+        Optional<Secret> secret = config.secret();
+        // Containers and Ansible run `up` at each start, and 1.0.0 has made members whose file has only comments.
+        if (secret.isPresent()
+                && !(secret.get().hasOnlyComments()
+                        && Identity.read(config.state()).isPresent())) {
+            secret.get().require();
         }
         return config;
     }
@@ -298,11 +303,11 @@ public final class NodeOptions {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
         }
-        PortCheck.requireFree("Raft", config.bound());
-        PortCheck.requireFree("HTTP", config.http());
+        PortCheck.requireFree(PortPurpose.RAFT, config.bound());
+        PortCheck.requireFree(PortPurpose.HTTP, config.http());
         HttpsConfig others = https();
         if (others != null) {
-            PortCheck.requireFree("HTTPS", others.address());
+            PortCheck.requireFree(PortPurpose.HTTPS, others.address());
         }
     }
 

@@ -91,9 +91,10 @@ public final class DoctorCommand implements Callable<Integer> {
             ApiClient.Answer trials = client.post("/v1/lines", new RequestBodies.Empty(), LINES_TIMEOUT);
             LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
             for (String problem : ifOffered(client.get("/v1/ignored"), IgnoreCheck.Ruling.class)
-                    .problems()) {
-                findings.warning(".lockstepignore: " + problem, "see docs/ignore.md");
+                    .allProblems()) {
+                findings.warning(problem, "see docs/ignore.md");
             }
+            checkSecret(node.configuration(), Path.of(status.folder()), findings);
             FolderCheck.run(Path.of(status.folder()), findings);
         } catch (ApiClient.Unreachable silent) {
             findings.problem(silent.fact(), silent.wayOut());
@@ -126,6 +127,21 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    private NodeConfig configured(Path path) throws InvalidConfiguration {
+        return (path.equals(api.first()) ? NodeOptions.of(path) : NodeOptions.further(path)).configured(null);
+    }
+
+    private void checkSecret(Path configuration, Path folder, Findings findings) {
+        try {
+            NodeConfig config = configured(configuration);
+            if (config.folder().equals(folder)) {
+                config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
+            }
+        } catch (InvalidConfiguration unknown) {
+            // The node runs without that file, as in the demo, or this user may not read it.
+        }
+    }
+
     /// Finds the reason why the node is not running.
     private void checkConfiguration(Path path, Findings findings) {
         if (Files.notExists(path)) {
@@ -137,9 +153,9 @@ public final class DoctorCommand implements Callable<Integer> {
             return;
         }
         try {
-            NodeConfig config =
-                    (path.equals(api.first()) ? NodeOptions.of(path) : NodeOptions.further(path)).configured(null);
+            NodeConfig config = configured(path);
             findings.good("the configuration " + path + " can be read");
+            config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
             FolderCheck.run(config.folder(), findings);
             if (Files.exists(config.state()) && !Files.isReadable(config.state())) {
                 findings.unseen("user " + System.getProperty("user.name") + " may not look into " + config.state());

@@ -6,6 +6,7 @@ import dev.lockstep.cli.config.LastWords;
 import dev.lockstep.cli.config.NodeOptions;
 import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.cluster.Identity;
+import dev.lockstep.cluster.Secret;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
@@ -19,6 +20,10 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
         LastWords.requireNotRemoved(config.state());
         boolean isChanged = options.toKeep(config).write();
         boolean isRunning = StateDirectory.isInUse(config.state());
+        if (isRunning || isOnlySetUp || InstalledService.runs(options.file())) {
+            // Otherwise the node runs in this process, and warns by itself.
+            config.secret().flatMap(Secret::problem).ifPresent(problem -> LogFormat.tell("warning: " + problem));
+        }
         String member = config.node() + " is a member of cluster " + identity.cluster();
         String changed = "changed the settings in " + options.file();
         boolean isStale = isChanged && (isOnlySetUp || !isRunning || !reload());
