@@ -17,8 +17,8 @@ progress() {
     case $line in
       *'Downloaded from'*) ((++downloads % 50)) || step "$downloads files of libraries and tools downloaded" ;;
       *'--- '*':generate ('*) step "1/3 generating the messages" ;;
-      *'--- '*':compile ('*) step "2/3 compiling" ;;
-      *'--- '*':jar ('*) step "3/3 packing" ;;
+      *'--- '*':compile ('*'@ lockstep ---'*) step "2/3 compiling" ;;
+      *'--- '*':jar ('*'@ lockstep ---'*) step "3/3 packing" ;;
       '[ERROR]'*) echo "$line" ;;
     esac
   done

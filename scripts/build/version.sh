@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the version, which pom.xml states. With an argument it sets that one, also in the chart and its manifest.
+# Prints the version, which pom.xml states. With an argument it sets that one, also in the modules, the chart and its manifest.
 set -eu
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 
@@ -8,6 +8,7 @@ if [ $# -eq 0 ]; then
   echo "$version"
 elif [[ $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]]; then
   sed -i "s|^  <version>.*</version>$|  <version>$1</version>|" pom.xml
+  sed -i "/<parent>/,/<\/parent>/s|<version>.*<|<version>$1<|" pom-program.xml generated/pom.xml
   sed -i -E "s/^(version|appVersion): .*/\1: $1/" deploy/helm/lockstep/Chart.yaml
   sed -i -E "s/(image: \"lockstep:).*/\1$1\"/" deploy/kubernetes.yaml
 else

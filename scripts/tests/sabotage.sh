@@ -40,7 +40,7 @@ try() {
   began=$SECONDS
   rm -rf -- "$copy"
   mkdir -p "$copy/target"
-  cp -r -- "$root/pom.xml" "$copy/"
+  cp -- "$root/pom.xml" "$root/pom-program.xml" "$copy/"
   tar --create --directory "$root" --exclude node_modules src | tar --extract --directory "$copy"
   cp -r -- "$root/target/classes" "$root/target/test-classes" "$root/target/lockstep.jar" \
     "$root/target/node.options" "$root/target/command.options" "$copy/target/"
@@ -61,7 +61,7 @@ try() {
     tests=$(header "$patch" IT)
     set -- failsafe:integration-test failsafe:verify "-Dit.test=$tests"
   fi
-  (cd "$copy" && mvn -B -ntp "$@" -Dsurefire.skipAfterFailureCount=1 -Dfailsafe.skipAfterFailureCount=1) >>"$copy/log" 2>&1 || true
+  (cd "$copy" && mvn -B -ntp -f pom-program.xml "$@" -Dsurefire.skipAfterFailureCount=1 -Dfailsafe.skipAfterFailureCount=1) >>"$copy/log" 2>&1 || true
   if grep -q '^\[ERROR\] Tests run: .*\(Failures: [1-9]\|Errors: [1-9]\)' "$copy/log"; then
     printf '%-4s caught         %s, by %s, %d s\n' "$name" "$(header "$patch" Fault)" "$tests" $((SECONDS - began))
     rm -rf -- "$copy"

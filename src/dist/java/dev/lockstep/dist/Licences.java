@@ -24,7 +24,7 @@ import java.util.zip.ZipFile;
 
 /// Writes `LIBRARIES.md` and `NOTICES.txt`: `java Licences.java CHECKOUT DIRECTORY`, on the JDK that is distributed.
 ///
-/// The libraries are those that Maven has listed in `target/dependencies.txt`, those that `pom.xml` unpacks, and those
+/// The libraries are those that Maven has listed in `target/dependencies.txt`, those that the poms unpack, and those
 /// that their jars shade. If `libraries.txt` lacks one, or a notice is missing, it names each and ends with status 1.
 public final class Licences {
     private static final Pattern RESOLVED =
@@ -73,7 +73,8 @@ public final class Licences {
     public static void main(String[] arguments) throws IOException {
         Licences licences = new Licences(Path.of(arguments[0]));
         licences.addJars();
-        licences.addUnpacked();
+        licences.addUnpacked("generated/pom.xml");
+        licences.addUnpacked("pom-program.xml");
         licences.addRuntime(Path.of(System.getProperty("java.home")));
         if (!licences.faults.isEmpty()) {
             licences.faults.forEach(System.err::println);
@@ -151,15 +152,15 @@ public final class Licences {
         return found;
     }
 
-    private void addUnpacked() throws IOException {
-        String pom = Files.readString(checkout.resolve("pom.xml"));
+    private void addUnpacked(String file) throws IOException {
+        String pom = Files.readString(checkout.resolve(file));
         for (var item : UNPACKED.matcher(pom).results().toList()) {
             int first = item.group(1) == null ? 4 : 1;
             String name = item.group(first) + ":" + item.group(first + 1);
             addKnown(new Library(name, item.group(first + 2), "lockstep"), List.of());
         }
         if (UNPACKED.matcher(pom).replaceAll("").contains("<artifactItem>")) {
-            faults.add("pom.xml has an unreadable artifactItem: begin it with groupId, artifactId and version");
+            faults.add(file + " has an unreadable artifactItem: begin it with groupId, artifactId and version");
         }
     }
 

@@ -44,7 +44,8 @@ final class LicencesTest {
                 example:bare:*  | MIT
                 example:host:*  | Apache-2.0
                 """);
-        write("pom.xml", "<artifact>example:unpacked:3:jar:sources</artifact><artifactItem><version>");
+        write("generated/pom.xml", "<artifact>example:unpacked:3:jar:sources</artifact>");
+        write("pom-program.xml", "<artifactItem><version>");
         write(
                 "target/dependencies.txt",
                 library("good", "META-INF/LICENSE", "Copyright")
@@ -63,7 +64,7 @@ final class LicencesTest {
                         "example:bare needs the notice of MIT",
                         "example:unknown:1 has no known licence",
                         "example:unpacked:3 has no known licence",
-                        "pom.xml has an unreadable artifactItem",
+                        "pom-program.xml has an unreadable artifactItem",
                         "target/lib/stale-1.jar is no dependency");
         assertThat(ended.code()).isEqualTo(1);
         assertThat(home.resolve("out")).doesNotExist();
