@@ -245,7 +245,7 @@ restarting() {
   check "a container reads and writes while its node is killed" one docker web2 exec app sh -c 'cat /data/a; echo two >/data/b'
   check "the engine still finds the volume" lockstep docker web2 volume inspect --format '{{.Driver}}' state
   check "it is not removed meanwhile" "$refusal" fails docker web1 volume rm state
-  check "the container stops without its node" app timeout 10 bash -c "$(declare -p first_process; declare -f on enter_cgroup own_cgroups); on web2 docker stop app"
+  check "the container stops without its node" app timeout 10 bash -c "$(declare -p first_process; declare -f on enter_cgroup); on web2 docker stop app"
   docker web2 start app >/dev/null &
   start_node web2
   wait "$!" || check "its next start waits for the node" '' false

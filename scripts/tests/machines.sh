@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Machines that can run a container engine, for a script that root runs on a host with cgroup v1. The script sets $root to the
+# Machines that can run a container engine, for a script that root runs. The script sets $root to the
 # checkout, sources this file and calls `isolate "$@"`. The machines' system is the one that .ci/install-docker has unpacked.
 #
 #   start_machine NAME      on the one bridge, which has no way out; the first is 192.0.2.11, the next 192.0.2.12
@@ -16,31 +16,11 @@ layers=$systems/machine
 gateway=192.0.2.1
 declare -A first_process=() address_of=()
 
-# Prints the directory of this process's cgroup in each hierarchy. The machines stay below them, and so within their limits.
-own_cgroups() {
-  local controllers path
-  while IFS=: read -r _ controllers path; do
-    [ -z "$controllers" ] || echo "/sys/fs/cgroup/${controllers#name=}$path"
-  done </proc/self/cgroup
-}
-
-# enter_cgroup NAME: moves this shell into a new child of each of its cgroups.
-enter_cgroup() {
-  local parent
-  for parent in $(own_cgroups); do
-    mkdir -p "$parent/$1"
-    if [ -e "$parent/cpuset.cpus" ]; then
-      cp "$parent"/cpuset.{cpus,mems} "$parent/$1"
-    fi
-    echo 0 >"$parent/$1/cgroup.procs"
-  done
-}
+# shellcheck source=scripts/tests/cgroups.sh
+. "$root/scripts/tests/cgroups.sh"
 
 remove_machines() {
-  local parent
-  for parent in $(own_cgroups); do
-    [ ! -d "$parent/${machines##*/}" ] || find "$parent/${machines##*/}" -depth -type d -delete
-  done
+  await "the machines have ended" remove_cgroup
   rm -rf -- "${machines:?}"
 }
 
@@ -52,16 +32,17 @@ isolate() {
     ip address add "$gateway/24" dev switch
     return
   fi
-  if [[ ! -e $systems/.complete || ! -d /sys/fs/cgroup/devices ]]; then
-    echo "this needs cgroup v1, and what .ci/install-docker unpacks" >&2
+  if [ ! -e "$systems/.complete" ]; then
+    echo "this needs what .ci/install-docker unpacks" >&2
     exit 1
   fi
   machines=$(mktemp -d "${TMPDIR:-/tmp}/lockstep-machines.XXXXXX")
   export machines
+  make_machine_cgroups "${machines##*/}"
   trap remove_machines EXIT
   trap 'pkill -KILL --parent "$!"; wait; exit 143' INT TERM
   (
-    enter_cgroup "${machines##*/}"
+    enter_cgroup script
     exec unshare --net --pid --mount-proc --kill-child "$0" "$@"
   ) &
   wait "$!"
@@ -96,7 +77,7 @@ await() {
 
 # boot NAME SYSTEM: the first process of a machine, in its directory and its new namespaces.
 boot() {
-  local controllers device
+  local device
   mount -t overlay -o "lowerdir=$2,upperdir=changes,workdir=overlay" overlay root
   # An engine's overlays cannot be on an overlay.
   mount --rbind lib root/var/lib
@@ -113,10 +94,7 @@ boot() {
   mount --bind -o ro proc/sys proc/sys
   mount --bind -o rw /proc/sys/net proc/sys/net
   mount -t sysfs -o ro sysfs sys
-  mount -t tmpfs tmpfs sys/fs/cgroup
-  while IFS=: read -r _ controllers _; do
-    [ -z "$controllers" ] || mount --mkdir -t cgroup -o "$controllers" cgroup "sys/fs/cgroup/${controllers#name=}"
-  done </proc/self/cgroup
+  mount_cgroups sys/fs/cgroup
   hostname "$1"
   pivot_root . opt
   exec /bin/sh -c 'umount --lazy /opt && mount --make-rshared / && touch /srv/.booted && exec tini-static sleep infinity'
@@ -131,10 +109,11 @@ start_machine() {
   (
     enter_cgroup "$1"
     cd "$home" || exit
-    exec unshare --cgroup --ipc --mount --net --uts --pid --fork bash -euc "$(declare -f boot); boot \"\$@\"" boot "$1" "$layers"
+    exec unshare --cgroup --ipc --mount --net --uts --pid --fork bash -euc "$(declare -f boot mount_cgroups is_cgroup_v2); boot \"\$@\"" boot "$1" "$layers"
   ) &
   await "$1 has booted" test -e "$home/srv/.booted"
   first_process[$1]=$(pgrep --parent "$!")
+  delegate_cgroup "$1"
   ip link add "$1" up master switch type veth peer eth0 netns "${first_process[$1]}"
   # After a reboot the others would send to its old hardware address, unless it announces the new one.
   on "$1" sh -ec "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify
@@ -146,6 +125,7 @@ kill_machine() {
   # When the first process ends, the kernel sends SIGKILL to all others.
   kill "${first_process[$1]}"
   await "$1 has ended" test ! -e "/proc/${first_process[$1]}"
+  await "the cgroups of $1 are empty" remove_cgroup "$1"
   unset "first_process[$1]"
   rm "$machines/$1/srv/.booted"
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.it.Shell;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -51,7 +50,6 @@ final class PackageIT {
     void theImageRunsInDocker() throws Exception {
         Scripts.assumeRoot();
         assumeTrue(Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install unpacks Docker");
-        assumeTrue(Files.exists(Path.of("/sys/fs/cgroup/devices")), "the machines of this test need cgroup v1");
         Scripts.run("docker.sh", CHECKOUT);
     }
 }
