@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -14,12 +15,26 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/// The last lines of `./test`: the tests that failed, were repeated or were skipped, from Maven's reports.
+/// The last lines of `./test`, from Maven's reports: the cost of each class, and the tests that failed, were repeated
+/// or were skipped.
 final class Summary {
     private final List<String> failed = new ArrayList<>();
     private final List<String> repeated = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
+    private final List<Cost> costs = new ArrayList<>();
     private int passed;
+
+    /// The processor time and the node starts are known only for integration tests, see [ClassCosts].
+    private record Cost(String name, long seconds, long processorSeconds, long starts) {
+        String row() {
+            return "%7d %9s %6d  %s".formatted(seconds, processorSeconds == 0 ? "-" : processorSeconds, starts, name);
+        }
+
+        Cost plus(Cost other) {
+            return new Cost(
+                    name, seconds + other.seconds, processorSeconds + other.processorSeconds, starts + other.starts);
+        }
+    }
 
     /// @param directories with reports
     public static void main(String[] directories) throws IOException, ParserConfigurationException, SAXException {
@@ -34,15 +49,29 @@ final class Summary {
     void read(Path directory) throws IOException, ParserConfigurationException, SAXException {
         try (DirectoryStream<Path> reports = Files.newDirectoryStream(directory, "TEST-*.xml")) {
             for (Path report : reports) {
-                NodeList tests = DocumentBuilderFactory.newInstance()
+                Element suite = DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
                         .parse(report.toFile())
-                        .getElementsByTagName("testcase");
+                        .getDocumentElement();
+                costs.add(cost(directory, suite));
+                NodeList tests = suite.getElementsByTagName("testcase");
                 for (int i = 0; i < tests.getLength(); i++) {
                     count((Element) tests.item(i));
                 }
             }
         }
+    }
+
+    private static Cost cost(Path directory, Element suite) throws IOException {
+        String name = suite.getAttribute("name");
+        double seconds = Double.parseDouble("0" + suite.getAttribute("time").replace(",", ""));
+        Cost cost = new Cost(name.replaceAll(".*\\.", ""), Math.round(seconds), 0, 0);
+        Path recorded = directory.resolve(name + ClassCosts.SUFFIX);
+        for (String run : Files.exists(recorded) ? Files.readAllLines(recorded) : List.<String>of()) {
+            String[] numbers = run.split(" ", -1);
+            cost = cost.plus(new Cost(name, 0, Long.parseLong(numbers[0]), Long.parseLong(numbers[1])));
+        }
+        return cost;
     }
 
     private void count(Element test) {
@@ -66,10 +95,25 @@ final class Summary {
     }
 
     void print(PrintStream out) {
+        printCosts(out);
         print(out, "Skipped", skipped);
         print(out, "Passed only when repeated, each a defect to mend", repeated);
         print(out, "Failed", failed);
         out.println(passed + " passed, " + failed.size() + " failed, " + skipped.size() + " skipped");
+    }
+
+    /// The slowest class comes last. Those that took no second count only in the sum.
+    private void printCosts(PrintStream out) {
+        if (costs.size() > 1) {
+            out.println("seconds processor starts  class");
+            costs.stream()
+                    .filter(cost -> cost.seconds() > 0)
+                    .sorted(Comparator.comparingLong(Cost::seconds))
+                    .forEach(cost -> out.println(cost.row()));
+            out.println(costs.stream()
+                    .reduce(new Cost("all " + costs.size() + " classes", 0, 0, 0), Cost::plus)
+                    .row());
+        }
     }
 
     private static void print(PrintStream out, String heading, List<String> tests) {

@@ -48,4 +48,21 @@ final class SummaryTest {
                 .endsWith("defect to mend:\n  SomeIT#second: too late\n2 passed, 0 failed, 0 skipped\n");
         assertThat(summary.isGreen(true)).isTrue();
     }
+
+    @Test
+    void classesAreListedWithTheirTimeAndNodeStarts() throws Exception {
+        Files.writeString(reports.resolve("TEST-b.xml"), "<testsuite name='dev.SlowIT' time='1,200.4'/>");
+        Files.writeString(reports.resolve("dev.SlowIT" + ClassCosts.SUFFIX), "700 30\n20 3\n");
+        Files.writeString(reports.resolve("TEST-c.xml"), "<testsuite name='dev.QuickTest' time='2.6'/>");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+        with("").print(new PrintStream(printed, true, StandardCharsets.UTF_8));
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).startsWith("""
+                seconds processor starts  class
+                      3         -      0  QuickTest
+                   1200       720     33  SlowIT
+                   1203       720     33  all 3 classes
+                """);
+    }
 }
