@@ -1,18 +1,28 @@
 #!/usr/bin/env bash
-# Builds released commits from this repository's history, for the tests with two builds in one cluster: released.sh COMMIT ...
-# Each is built once, by its own pom without checks, tests and training, in target/released/COMMIT.
+# Builds a released commit from this repository's history, for the tests with two builds in one cluster: released.sh COMMIT
+# Prints the directory with its jar. It is built once for all checkouts, by its own pom without checks, tests and training.
 set -eu -o pipefail
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 # shellcheck source=scripts/build/jdk.sh
 . scripts/build/jdk.sh
 
-for commit in "$@"; do
-  home=target/released/$commit
-  [ ! -e "$home/.complete" ] || continue
-  rm -rf -- "$home"
-  mkdir -p "$home"
-  git archive "$commit" pom.xml src/main | tar --extract --directory "$home"
-  sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$home/pom.xml"
-  mvn -B -ntp -q -f "$home" -Dmaven.test.skip -Dspotless.check.skip -Dexec.skip package
-  touch "$home/.complete"
-done
+cache=${XDG_CACHE_HOME:-${HOME:-$PWD/target}/.cache}/lockstep/released
+commit=$(git rev-parse --verify "$1^{commit}")
+built=$cache/$commit
+mkdir -p -- "$cache"
+exec 9>"$built.lock"
+flock 9
+
+if [ ! -d "$built" ]; then
+  sources=$built.sources
+  rm -rf -- "$sources"
+  mkdir -- "$sources"
+  git archive "$commit" | tar --extract --directory "$sources"
+  sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$sources"/pom*.xml
+  mvn -B -ntp -q -f "$sources" -Dmaven.test.skip -Dspotless.check.skip -Dexec.skip -Dtrain.skip package >&2 9>&-
+  mkdir -- "$sources/program"
+  mv -- "$sources"/target/{lockstep.jar,lib,*.options} "$sources/program"
+  mv -- "$sources/program" "$built"
+  rm -rf -- "$sources"
+fi
+echo "$built"
