@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,19 +36,22 @@ final class ConflictsIT {
     @Test
     void editsOfTheSameInstantLeaveOneWinnerAndCopiesThatAreTheSameEverywhere() throws Exception {
         Area area = SHARED.area();
-        int rounds = 20;
+        int rounds = Integer.getInteger("lockstep.rounds", Effort.of(26, 800));
         for (int round = 0; round < rounds; round++) {
-            Files.writeString(area.on(1).resolve("f" + round + ".txt"), "base");
+            Files.write(area.on(1).resolve("f" + round + ".txt"), text("base", round));
         }
         cluster.awaitSame(SOON);
         CyclicBarrier together = new CyclicBarrier(3);
-        try (ExecutorService writers = Executors.newFixedThreadPool(3)) {
+        try (VersionReader reader = VersionReader.of(area.on(third).resolve("f0.txt"), Duration.ofMillis(2));
+                ExecutorService threads = Executors.newFixedThreadPool(3)) {
             List<Future<?>> work = new ArrayList<>();
             for (Node node : cluster.nodes()) {
-                work.add(writers.submit(() -> {
+                work.add(threads.submit(() -> {
                     for (int round = 0; round < rounds; round++) {
                         together.await();
-                        Files.writeString(area.on(node).resolve("f" + round + ".txt"), text(node, round));
+                        if (writers(round).contains(node)) {
+                            Files.write(area.on(node).resolve("f" + round + ".txt"), text(node.id(), round));
+                        }
                     }
                     return null;
                 }));
@@ -55,23 +59,32 @@ final class ConflictsIT {
             for (Future<?> writer : work) {
                 var _ = writer.get();
             }
+            cluster.awaitSame(Duration.ofMinutes(2));
+            reader.assertWhole();
         }
-        cluster.awaitSame(SOON);
         for (int round = 0; round < rounds; round++) {
             assertKeptOrHistory(area, round);
         }
+    }
+
+    /// In each fifth round, the third node only reads.
+    private List<Node> writers(int round) {
+        return cluster.nodes().subList(0, round % 5 == 0 ? 2 : 3);
     }
 
     private void assertKeptOrHistory(Area area, int round) throws Exception {
         String stem = "f" + round;
         var standing = area.files(first);
         standing.keySet().removeIf(name -> !name.equals(stem + ".txt") && !name.startsWith(stem + "%20(conflict%20"));
-        assertThat(standing).as("round %d", round).containsKey(stem + ".txt").hasSizeLessThanOrEqualTo(3);
+        assertThat(standing)
+                .as("round %d", round)
+                .containsKey(stem + ".txt")
+                .hasSizeLessThanOrEqualTo(writers(round).size());
         String history = first.face()
                 .get("/v1/history/" + area.name() + "/" + stem + ".txt")
                 .body();
-        for (Node node : cluster.nodes()) {
-            String digest = Sha256.of(text(node, round).getBytes(UTF_8));
+        for (Node node : writers(round)) {
+            String digest = Sha256.of(text(node.id(), round));
             assertThat(standing.containsValue(digest) || history.contains(digest))
                     .as(
                             "%s of round %d is at its name, in a copy or in history; there are %s, history says %s",
@@ -80,8 +93,8 @@ final class ConflictsIT {
         }
     }
 
-    private static String text(Node node, int round) {
-        return node.id() + " wrote this in round " + round;
+    private static byte[] text(String writer, int round) {
+        return new SelfDescribing(writer, round, 500 + round).bytes();
     }
 
     @Test

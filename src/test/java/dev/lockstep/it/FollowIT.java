@@ -37,15 +37,7 @@ final class FollowIT {
 
     @Test
     void aFollowerMissesNothing() throws Exception {
-        follow(Integer.getInteger("lockstep.changes", Effort.of(400, 1_500)));
-    }
-
-    @Test
-    void aFollowerMissesNothingForLong() throws Exception {
-        follow(Effort.of(1_500, 20_000));
-    }
-
-    private void follow(int changes) throws Exception {
+        int changes = Integer.getInteger("lockstep.changes", Effort.of(1_500, 20_000));
         Random random = new Random(changes);
         try (LocalCluster cluster = LocalCluster.founded()) {
             int killed = 0;

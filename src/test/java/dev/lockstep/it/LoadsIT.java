@@ -115,11 +115,14 @@ final class LoadsIT {
         }
     }
 
-    /// What stood on a majority when all were killed stands everywhere afterwards.
+    /// All nodes are killed at once: in turn during a burst of changes, and just after a barrier.
     @Test
     void killsOfAllNodesTakeNothingThatAMajorityHad() throws Exception {
+        Area many = SHARED.area();
+        List<String> paths = writeManyFiles(many);
+        many.awaitSameAndKept(PATIENCE);
         Random random = new Random(1);
-        for (int round = 0; round < Effort.of(2, 40); round++) {
+        for (int round = 0; round < Effort.of(2, 80); round++) {
             int first = round * 1_000;
             Rhythm.play(
                     Duration.ofMillis(15),
@@ -127,26 +130,71 @@ final class LoadsIT {
                     beat -> Files.write(
                             area.on(1 + beat % 3).resolve("f" + (first + beat)),
                             new SelfDescribing("node" + (1 + beat % 3), first + beat, 200 + 40 * beat).bytes()));
+            if (round % 2 == 1) {
+                paths.addAll(commitTwoFiles(many, round));
+            }
             Set<String> owed = onMajority();
             for (Node node : cluster.nodes()) {
                 node.kill9();
             }
-            for (Node node : cluster.nodes()) {
-                node.start();
+            cluster.startAll();
+            many.awaitSameAndKept(PATIENCE);
+            many.assertPaths(paths);
+            assertWholeEverywhere(owed, round);
+        }
+        editArrivesAndThenTheLogIsStill(many);
+    }
+
+    private List<String> writeManyFiles(Area many) throws IOException {
+        List<String> paths = new ArrayList<>(List.of("large"));
+        many.write(cluster.node(2), "large", new SelfDescribing("node2", 1, 3_000_000).bytes());
+        for (int file = 0; file < Effort.of(1_000, 100_000); file++) {
+            String directory = "d" + file / 20;
+            Node node = cluster.node(1 + file / 20 % 3);
+            if (file % 20 == 0) {
+                Files.createDirectory(many.on(node).resolve(directory));
+                paths.add(directory);
             }
-            cluster.awaitReady();
-            cluster.awaitSame(Duration.ofMinutes(2));
-            for (Node node : cluster.nodes()) {
-                assertThat(area.files(node).keySet())
-                        .as("on %s after round %s", node.id(), round)
-                        .containsAll(owed);
-                for (String path : owed) {
-                    assertThat(SelfDescribing.of(
-                                    Files.readAllBytes(area.on(node).resolve(path))))
-                            .as("%s on %s", path, node.id())
-                            .isPresent();
-                }
+            many.write(node, directory + "/f" + file, "file " + file);
+            paths.add(directory + "/f" + file);
+        }
+        return paths;
+    }
+
+    private List<String> commitTwoFiles(Area many, int round) throws Exception {
+        many.write(cluster.node(1), "f" + round, "committed " + round);
+        many.write(cluster.node(3), "g" + round, "committed " + round);
+        for (Node node : cluster.nodes()) {
+            var barrier = node.face().sync(false, SOON);
+            assertThat(barrier.statusCode()).as(barrier.body()).isEqualTo(200);
+        }
+        return List.of("f" + round, "g" + round);
+    }
+
+    private void assertWholeEverywhere(Set<String> owed, int round) throws IOException {
+        for (Node node : cluster.nodes()) {
+            assertThat(area.files(node).keySet())
+                    .as("on %s after round %s", node.id(), round)
+                    .containsAll(owed);
+            for (String path : owed) {
+                assertThat(SelfDescribing.of(Files.readAllBytes(area.on(node).resolve(path))))
+                        .as("%s on %s", path, node.id())
+                        .isPresent();
             }
+        }
+    }
+
+    private void editArrivesAndThenTheLogIsStill(Area many) throws Exception {
+        many.write(cluster.node(2), "d0/f0", "edited");
+        many.awaitContent("d0/f0", "edited");
+        long index = cluster.node(1).commitIndex();
+        Await.stays(
+                "the edit stands", STILL, () -> Files.isRegularFile(many.on(3).resolve("d0/f0")));
+        assertThat(cluster.node(1).commitIndex()).isEqualTo(index);
+        for (Node node : cluster.nodes()) {
+            assertThat(node.residentBytes())
+                    .as("resident bytes of %s", node.id())
+                    .isLessThan(RESIDENT_BYTES_MAX);
         }
     }
 
@@ -220,50 +268,5 @@ final class LoadsIT {
                     .as("resident bytes of %s", node.id())
                     .isLessThan(RESIDENT_BYTES_MAX);
         }
-    }
-
-    /// Times and processor time are printed, not judged.
-    @Test
-    void manyFilesOutliveKillOfAllAndThenTheLogIsStill() throws Exception {
-        int files = Effort.of(1_000, 100_000);
-        for (int file = 0; file < files; file++) {
-            Path directory = area.on(1).resolve("d" + file / 100);
-            if (file % 100 == 0) {
-                Files.createDirectory(directory);
-            }
-            Files.writeString(directory.resolve("f" + file), "file " + file);
-        }
-        cluster.awaitSame(PATIENCE);
-        long start = System.nanoTime();
-        for (Node node : cluster.nodes()) {
-            node.kill9();
-        }
-        for (Node node : cluster.nodes()) {
-            node.start();
-        }
-        cluster.awaitReady();
-        cluster.awaitSame(PATIENCE);
-        System.out.println("started and the same after " + Duration.ofNanos(System.nanoTime() - start));
-        long edited = System.nanoTime();
-        Files.writeString(area.on(2).resolve("d0/f0"), "edited");
-        Await.until(
-                "the edit has arrived",
-                SOON,
-                () -> Files.readString(area.on(1).resolve("d0/f0")).equals("edited")
-                        && Files.readString(area.on(3).resolve("d0/f0")).equals("edited"));
-        System.out.println("edit after " + Duration.ofNanos(System.nanoTime() - edited));
-        long index = cluster.node(1).commitIndex();
-        List<Duration> used = new ArrayList<>();
-        for (Node node : cluster.nodes()) {
-            used.add(node.processorTime());
-        }
-        Await.stays(
-                "the edit stands", STILL, () -> Files.isRegularFile(area.on(3).resolve("d0/f0")));
-        for (int i = 0; i < used.size(); i++) {
-            System.out.println(cluster.nodes().get(i).id() + ": processor time in " + STILL + " of rest "
-                    + cluster.nodes().get(i).processorTime().minus(used.get(i)) + ", resident "
-                    + cluster.nodes().get(i).residentBytes() + " bytes");
-        }
-        assertThat(cluster.node(1).commitIndex()).isEqualTo(index);
     }
 }

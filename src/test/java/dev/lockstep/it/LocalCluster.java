@@ -1,6 +1,7 @@
 package dev.lockstep.it;
 
 import dev.lockstep.ports.FreePorts;
+import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -93,6 +94,16 @@ final class LocalCluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
+    }
+
+    /// Three [EmbeddedNode]s, ready.
+    static LocalCluster foundedInThisJvm() throws IOException, InvalidConfiguration {
+        LocalCluster cluster = planned(3);
+        for (Node node : cluster.nodes()) {
+            node.startInThisJvm();
+        }
+        cluster.awaitReady();
+        return cluster;
     }
 
     Path home() {

@@ -1,5 +1,10 @@
 package dev.lockstep.it;
 
+import dev.lockstep.cluster.Peers;
+import dev.lockstep.model.Address;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +112,12 @@ final class Node {
         process = builder.redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(log().toFile()))
                 .start();
+    }
+
+    /// Starts the node as an [EmbeddedNode].
+    void startInThisJvm() throws InvalidConfiguration {
+        process = new EmbeddedNode(
+                new NodeConfig(new NodeId(id), folder(), state(), Peers.parse(peers), Address.parse(http)), log());
     }
 
     boolean isAlive() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Files of one server appear on the others in the order in which they were closed.
 final class OrderIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int FILES = 1000;

@@ -3,7 +3,6 @@ package dev.lockstep.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.effort.Effort;
 import dev.lockstep.folder.NativeFolderRoot;
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.RelativePath;
@@ -34,69 +33,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RacesIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
-    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(6, 200));
     private static final Duration SOON = Duration.ofMinutes(1);
 
     private final LocalCluster cluster = SHARED.cluster();
     private final Node first = cluster.node(1);
     private final Node second = cluster.node(2);
-
-    /// Two nodes, one file, one instant. Each content is the file, its one copy, or, if the other writer saw
-    /// it arrive first, history. Readers see whole contents only.
-    @Test
-    void twoEditsOfOneInstantAreBothKept() throws Exception {
-        Area area = SHARED.area();
-        for (int round = 0; round < ROUNDS; round++) {
-            Files.write(area.on(1).resolve("f" + round), text("base", round));
-        }
-        cluster.awaitSame(SOON);
-        CyclicBarrier together = new CyclicBarrier(2);
-        try (VersionReader reader = VersionReader.of(area.on(3).resolve("f0"), Duration.ofMillis(2));
-                ExecutorService writers = Executors.newFixedThreadPool(2)) {
-            List<Future<?>> work = new ArrayList<>();
-            for (Node node : List.of(first, second)) {
-                work.add(writers.submit(() -> {
-                    for (int round = 0; round < ROUNDS; round++) {
-                        together.await();
-                        Files.write(area.on(node).resolve("f" + round), text(node.id(), round));
-                    }
-                    return null;
-                }));
-            }
-            for (Future<?> writer : work) {
-                var _ = writer.get();
-            }
-            cluster.awaitSame(Duration.ofMinutes(2));
-            reader.assertWhole();
-        }
-        int copies = 0;
-        for (int round = 0; round < ROUNDS; round++) {
-            copies += copiesOfRound(area, round);
-        }
-        System.out.println("" + ROUNDS + " rounds, " + copies + " conflict copies, nothing lost");
-    }
-
-    private int copiesOfRound(Area area, int round) throws Exception {
-        String name = "f" + round;
-        var standing = area.files(first);
-        standing.keySet().removeIf(path -> !path.equals(name) && !path.startsWith(name + "%20(conflict%20"));
-        assertThat(standing).as("round %d", round).containsKey(name).hasSizeLessThanOrEqualTo(2);
-        String history =
-                first.face().get("/v1/history/" + area.name() + "/" + name).body();
-        for (Node node : List.of(first, second)) {
-            String digest = Sha256.of(text(node.id(), round));
-            assertThat(standing.containsValue(digest) || history.contains(digest))
-                    .as("%s of round %d is kept; there are %s, history says %s", node.id(), round, standing, history)
-                    .isTrue();
-        }
-        return standing.size() - 1;
-    }
-
-    private static byte[] text(String writer, int round) {
-        return new SelfDescribing(writer, round, 500 + round).bytes();
-    }
 
     /// Two names change places in one step, also two directories.
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class RealFoldersIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
     private static final int ROUNDS = Integer.getInteger("lockstep.rounds", 1);
     private static final String ONLY = System.getProperty("lockstep.only", "");

@@ -83,29 +83,6 @@ final class RestartIT {
         area.assertPaths(paths);
     }
 
-    /// What the barrier has passed survives the kill of all, at once.
-    @Test
-    void wholeClusterComesBackAfterKillOfAll() throws Exception {
-        Area area = SHARED.area();
-        int rounds = Effort.of(1, 3);
-        List<String> paths = writeTree(area);
-        for (int round = 0; round < rounds; round++) {
-            area.write(cluster.node(1), "f" + round, "committed " + round);
-            area.write(cluster.node(3), "g" + round, "committed " + round);
-            for (Node node : cluster.nodes()) {
-                var barrier = node.face().sync(false, SOON);
-                assertThat(barrier.statusCode()).as(barrier.body()).isEqualTo(200);
-            }
-            for (Node node : cluster.nodes()) {
-                node.kill9();
-            }
-            cluster.startAll();
-            area.awaitSameAndKept(SOON);
-            paths.addAll(List.of("f" + round, "g" + round));
-        }
-        area.assertPaths(paths);
-    }
-
     private List<String> writeTree(Area area) throws Exception {
         List<String> paths = new ArrayList<>();
         for (int i = 0; i < 50; i++) {

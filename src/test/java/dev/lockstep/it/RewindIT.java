@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RewindIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final Duration EDIT_EVERY = Duration.ofMillis(50);

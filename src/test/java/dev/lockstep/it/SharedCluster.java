@@ -24,11 +24,26 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     private static final AtomicInteger AREAS = new AtomicInteger();
 
     private final List<String> flags;
+    private final boolean isInThisJvm;
     private @Nullable LocalCluster cluster;
 
     /// @param flags of each node's virtual machine, besides the usual ones
     SharedCluster(String... flags) {
-        this.flags = List.of(flags);
+        this(List.of(flags), false);
+    }
+
+    private SharedCluster(List<String> flags, boolean isInThisJvm) {
+        this.flags = flags;
+        this.isInThisJvm = isInThisJvm;
+    }
+
+    /// For a class whose tests need no signal, user, namespace or heap limit; see [EmbeddedNode].
+    static SharedCluster inThisJvm() {
+        return new SharedCluster(List.of(), true);
+    }
+
+    private boolean isUsual() {
+        return flags.isEmpty() && !isInThisJvm;
     }
 
     LocalCluster cluster() {
@@ -48,12 +63,12 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context)
             throws Exception {
         boolean isNewHere = cluster == null;
-        if (isNewHere && flags.isEmpty()) {
+        if (isNewHere && isUsual()) {
             cluster = spare;
             spare = null;
         }
         if (cluster == null) {
-            cluster = LocalCluster.founded(flags);
+            cluster = isInThisJvm ? LocalCluster.foundedInThisJvm() : LocalCluster.founded(flags);
             return;
         }
         try {
@@ -88,7 +103,7 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
         if (cluster == null) {
             return;
         }
-        if (flags.isEmpty() && isSmall(cluster)) {
+        if (isUsual() && isSmall(cluster)) {
             cluster.stopAll();
             spare = cluster;
         } else {

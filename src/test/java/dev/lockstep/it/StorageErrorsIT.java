@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disks that are full, refuse or fail. What happens to the folder alone delays single
 /// entries and heals by itself; a log that cannot be written ends the node. Node 2 has a disk of its own.
@@ -281,31 +279,6 @@ final class StorageErrorsIT {
             Files.write(file, new byte[0]);
         }
         area.write(victim, "cut", new SelfDescribing("n", 2, 5_000_000).bytes());
-        area.awaitSameAndKept(SOON);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"tmpfs", "mkfs.xfs -q -f", "mkfs.btrfs -q -f"})
-    void otherFileSystemsGiveTheSameResults(String maker) throws Exception {
-        boolean isThere = maker.equals("tmpfs")
-                || Shell.run(home, List.of("sh", "-c", "command -v " + maker.split(" ")[0]), SOON)
-                                .code()
-                        == 0;
-        Assumptions.assumeTrue(isThere, "no " + maker);
-        found(maker.equals("tmpfs") ? Disk.tmpfs(home, "other", 200) : Disk.madeBy(home, "other", 400, maker));
-        for (int i = 0; i < 30; i++) {
-            area.write(victim, "mine-" + i, new SelfDescribing("n2", i, 500 + 5_000 * i).bytes());
-            area.write(other, "old-" + i % 10, new SelfDescribing("n1", i, 600 + 5_000 * i).bytes());
-        }
-        area.awaitSameAndKept(SOON);
-        area.move(victim, "mine-1", "moved");
-        area.delete(other, "old-3");
-        area.awaitSameAndKept(SOON);
-        victim.kill9();
-        area.write(other, "old-4", "while it was down");
-        area.write(victim, "mine-2", "in the dead folder");
-        victim.start();
-        cluster.awaitReady();
         area.awaitSameAndKept(SOON);
     }
 

@@ -69,7 +69,9 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         return stamps;
     }
 
-    private static boolean isMarker(String path) {
+    /// Other file systems are mounted at `disk` and `part`, and each has these entries of its own.
+    private static boolean isMarker(String inFolder) {
+        String path = inFolder.startsWith("disk/") || inFolder.startsWith("part/") ? inFolder.substring(5) : inFolder;
         return path.equals(MARKER) || path.startsWith(MARKER + "/") || path.equals("lost+found");
     }
 

@@ -183,14 +183,15 @@ final class TreesIT {
 
     @Test
     void filesInJustMadeDirectoriesAreNotMissed() throws Exception {
+        int rounds = Effort.of(500, 2000);
         Area area = SHARED.area();
-        for (int round = 0; round < 500; round++) {
+        for (int round = 0; round < rounds; round++) {
             Path directory = Files.createDirectories(area.on(1).resolve("a" + round + "/b/c/d"));
             Files.writeString(directory.resolve("f"), "x" + round);
         }
         // A periodic scan would come later than this.
-        cluster.awaitSame(Duration.ofSeconds(25));
-        for (int round = 0; round < 500; round++) {
+        cluster.awaitSame(Duration.ofSeconds(Effort.of(25, 120)));
+        for (int round = 0; round < rounds; round++) {
             area.assertContent("a" + round + "/b/c/d/f", "x" + round);
         }
     }

@@ -3,7 +3,6 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.effort.Effort;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -287,19 +286,6 @@ final class WatchIT {
             area.assertContent("t" + round + "/a/b/c/late", "late\n");
             area.assertContent("t" + round + "/a/b/9", "9\n");
             area.assertContent("t" + round + "/a/new/x", "x\n");
-        }
-    }
-
-    @Test
-    void filesInThousandsOfJustMadeDirectoriesAreNotMissed() throws Exception {
-        int rounds = Effort.of(500, 2000);
-        Area area = SHARED.area();
-        Shell.in(area.on(2), """
-                i=0; while [ $i -lt %d ]; do mkdir -p a$i/b/c/d && echo x > a$i/b/c/d/f; i=$((i+1)); done
-                """.formatted(rounds));
-        cluster.awaitSame(Duration.ofMinutes(2));
-        for (int round = 0; round < rounds; round += 7) {
-            area.assertContent("a" + round + "/b/c/d/f", "x\n");
         }
     }
 }
