@@ -24,15 +24,19 @@ jobs:
       # The tests that need root are skipped here, which must not fail the run.
       - run: CI=false ./test
 
-  # It needs root on Debian with cgroup v1, which hosted runners lack. The variable RUNNER is the label of such a machine,
-  # with Maven, a JDK 25 and Helm. Code of pull requests does not run there.
+  # It needs root on Debian. The variable RUNNER is the label of such machines, with Maven, a JDK 25 and Helm.
+  # Code of pull requests does not run there.
   all:
     if: github.event_name == 'push' && vars.RUNNER != ''
     runs-on: ${{ vars.RUNNER }}
-    timeout-minutes: 120
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2]
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: .ci/run
+      - run: .ci/run --shard ${{ matrix.shard }}/2
