@@ -19,10 +19,13 @@ if [ ! -d "$built" ]; then
   mkdir -- "$sources"
   git archive "$commit" | tar --extract --directory "$sources"
   sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$sources"/pom*.xml
-  mvn -B -ntp -q -f "$sources" -Dmaven.test.skip -Dspotless.check.skip -Dexec.skip -Dtrain.skip package >&2 9>&-
+  mvn -B -ntp -q -f "$sources" -Dmaven.test.skip -Dspotless.check.skip -Dexec.skip -Dtrain.skip package >"$sources.log" 2>&1 9>&- || {
+    cat -- "$sources.log" >&2
+    exit 1
+  }
   mkdir -- "$sources/program"
   mv -- "$sources"/target/{lockstep.jar,lib,*.options} "$sources/program"
   mv -- "$sources/program" "$built"
-  rm -rf -- "$sources"
+  rm -rf -- "$sources" "$sources.log"
 fi
 echo "$built"
