@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,12 @@ final class DemoIT {
                 assertThat(folder.resolve("hello.txt")).hasContent("Hello World!");
                 assertThat(folder.resolve("large")).hasBinaryContent(large);
             }
-            assertThat(Launch.command(home, "demo").output()).contains("a demo is already running in data (pid ");
+            List<String> ports = Files.readAllLines(home.resolve("data/.lockstep/cluster")).stream()
+                    .map(line -> line.replaceAll(".*=", ""))
+                    .toList();
+            assertThat(Launch.command(home, "demo", "--raft-port", ports.get(1), "--http-port", ports.get(2))
+                            .output())
+                    .contains("a demo is already running in data (pid ");
         }
     }
 }

@@ -65,6 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
         LocalNodes cluster = new LocalNodes(data, ports(raftPort), ports(httpPort), options);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(cluster)));
         try {
+            DemoRecord.requireSameOptions(data, nodes, raftPort, httpPort);
             DemoRecord.requireNoneRunning(data);
             cluster.requirePorts();
             DemoRecord.claim(data, nodes, raftPort, httpPort);

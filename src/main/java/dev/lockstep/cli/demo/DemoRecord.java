@@ -29,24 +29,32 @@ final class DemoRecord {
         }
     }
 
-    /// Records the settings of the first start. Later starts must use the same ones, because the members know each
-    /// other by their ports.
+    /// Later starts must use the settings of the first one, because the members know each other by their ports.
     ///
     /// @throws IOException if the settings differ; the message has the remedy
+    static void requireSameOptions(Path data, int nodes, int raftPort, int httpPort) throws IOException {
+        Path cluster = data.resolve(".lockstep").resolve(CLUSTER);
+        List<String> due = options(nodes, raftPort, httpPort);
+        List<String> made = Files.isReadable(cluster) ? Files.readAllLines(cluster) : due;
+        if (!made.equals(due)) {
+            throw new IOException(data + " holds a cluster with " + String.join(", ", made) + ", not with "
+                    + String.join(", ", due) + ": give the same options as the first time, or another --data");
+        }
+    }
+
+    private static List<String> options(int nodes, int raftPort, int httpPort) {
+        return List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
+    }
+
+    /// Records the process, and at the first start the settings.
     static void claim(Path data, int nodes, int raftPort, int httpPort) throws IOException {
         Path states = data.resolve(".lockstep");
         Path cluster = states.resolve(CLUSTER);
-        List<String> due = List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
         try {
             Files.createDirectories(states);
             Files.setPosixFilePermissions(states, PosixFilePermissions.fromString("rwx------"));
             if (!Files.exists(cluster)) {
-                Files.write(cluster, due);
-            }
-            List<String> made = Files.readAllLines(cluster);
-            if (!made.equals(due)) {
-                throw new IOException(data + " holds a cluster with " + String.join(", ", made) + ", not with "
-                        + String.join(", ", due) + ": give the same options as the first time, or another --data");
+                Files.write(cluster, options(nodes, raftPort, httpPort));
             }
             Files.writeString(states.resolve(PID), ProcessHandle.current().pid() + "\n");
         } catch (java.nio.file.FileSystemException failed) {
