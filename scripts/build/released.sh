@@ -19,6 +19,10 @@ if [ ! -d "$built" ]; then
   mkdir -- "$sources"
   git archive "$commit" | tar --extract --directory "$sources"
   sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$sources"/pom*.xml
+  # Since 1.0.0, one of the skipped programs writes the version.
+  if [ -x "$sources/scripts/build/version.sh" ]; then
+    (cd -- "$sources" && scripts/build/identify.sh "$(scripts/build/version.sh)" src/main/resources/build.properties)
+  fi
   mvn -B -ntp -q -f "$sources" -Dmaven.test.skip -Dspotless.check.skip -Dexec.skip -Dtrain.skip package >"$sources.log" 2>&1 9>&- || {
     cat -- "$sources.log" >&2
     exit 1
