@@ -73,6 +73,31 @@ final class ScalingTest {
         soft.assertAll();
     }
 
+    /// The commits arrive by the log, and faster than their contents.
+    @Test
+    void heapDoesNotGrowWithTheBacklog(@TempDir Path home) throws Exception {
+        int small = liveObjectsWithBacklog(home.resolve("small"), FILES / 4);
+        int large = liveObjectsWithBacklog(home.resolve("large"), 10 * FILES / 4);
+        assertThat(large).isLessThan(2 * small);
+    }
+
+    private static int liveObjectsWithBacklog(Path home, int files) throws Exception {
+        SoloFolder solo = new SoloFolder(home);
+        try {
+            solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 128);
+            PeerFiles peer = new PeerFiles(solo);
+            List<String> paths = PeerFiles.paths("uploads", files, IN_DIRECTORY);
+            peer.withheld.addAll(paths);
+            solo.start();
+            paths.forEach(peer::commit);
+            solo.pass(Duration.ofSeconds(1));
+            assertThat(solo.status().toPlace()).isGreaterThanOrEqualTo(files);
+            return LiveObjects.from(solo.replica(), NOT_COUNTED);
+        } finally {
+            solo.close();
+        }
+    }
+
     private static Map<String, Cost> costs(Path home, int files) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
