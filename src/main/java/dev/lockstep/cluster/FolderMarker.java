@@ -69,14 +69,16 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
     }
 
-    /// Whether a state directory belongs to another store than a folder's marker names. False if either cannot be
-    /// read: the start of the node reports that.
-    public static boolean isOfAnotherStore(Path folder, Path state) {
+    /// Whether a state directory belongs to another node than a folder's marker names. The stores are not compared,
+    /// because they differ while a key is renewed. False if either cannot be read: the node's start reports that.
+    public static boolean isOfAnotherNode(Path folder, Path state) {
         try {
-            Optional<StoreId> marked = read(folder).map(FolderMarker::store);
-            Optional<StoreId> found =
-                    Identity.read(state).map(identity -> identity.self().store());
-            return marked.isPresent() && found.isPresent() && !marked.equals(found);
+            FolderMarker marker = read(folder).orElse(null);
+            Identity found = Identity.read(state).orElse(null);
+            return marker != null
+                    && found != null
+                    && !(marker.cluster().equals(found.cluster())
+                            && marker.node().equals(found.self().node()));
         } catch (IOException unreadable) {
             return false;
         }

@@ -147,8 +147,7 @@ public record NodeConfig(
         Path apart = apart().resolve("lockstep").resolve(name);
         // A folder that already uses the second place keeps it, even if its parent has become writable. Another
         // folder with the same name may use that place, too.
-        boolean isUsed =
-                FolderMarker.isIn(whole) && Files.exists(apart) && !FolderMarker.isOfAnotherStore(whole, apart);
+        boolean isUsed = FolderMarker.isIn(whole) && Files.exists(apart) && !FolderMarker.isOfAnotherNode(whole, apart);
         boolean isApart = isUsed || !DirectoryAccess.isFull(existing(beside));
         return isApart && !Files.exists(beside) ? apart : beside;
     }

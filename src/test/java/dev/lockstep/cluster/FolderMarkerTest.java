@@ -66,18 +66,22 @@ final class FolderMarkerTest {
     @Test
     void stateDirectoryOfAnotherFolderIsRecognized() throws Exception {
         marker.write(new DurableFiles(), place, hidden);
-        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isFalse();
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
 
-        writeIdentity(marker.store());
-        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isFalse();
+        writeIdentity(marker.cluster(), marker.node());
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
 
-        writeIdentity(new StoreId("ffeeddccbbaa9988"));
-        assertThat(FolderMarker.isOfAnotherStore(place, hidden)).isTrue();
+        writeIdentity(new UUID(3, 4), marker.node());
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
+
+        writeIdentity(marker.cluster(), new NodeId("node2"));
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
     }
 
-    private void writeIdentity(StoreId store) throws IOException {
-        Member self = new Member(marker.node(), store, new Address("127.0.0.1", 8001));
-        new Identity(marker.cluster(), self, List.of(self), 0).write(new DurableFiles(), hidden);
+    /// With another store than the marker has, as after a kill during the renewal of a key.
+    private void writeIdentity(UUID cluster, NodeId node) throws IOException {
+        Member self = new Member(node, new StoreId("ffeeddccbbaa9988"), new Address("127.0.0.1", 8001));
+        new Identity(cluster, self, List.of(self), 0).write(new DurableFiles(), hidden);
     }
 
     /// A kill may leave the attribute beside the file.
