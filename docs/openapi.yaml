@@ -966,7 +966,23 @@ paths:
     post:
       operationId: restoreMissing
       tags: [Maintenance]
-      summary: End a halt of deletions by placing the missing files again
+      summary: End a halt by placing the missing and outdated files again
+      x-role: admin
+      x-guests: refused
+      x-needs: folder
+      requestBody: {$ref: '#/components/requestBodies/Empty'}
+      responses:
+        '200':
+          description: Done
+          content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
+        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/deletions/rollback:
+    post:
+      operationId: rollBack
+      tags: [Maintenance]
+      summary: Give all nodes the files of a folder that was restored to an older state
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -1543,9 +1559,10 @@ components:
         are on too few servers. `lost`: no server has the bytes of a file. `minority`: no majority answers. `place`:
         one has come loose. `stalled`: changes wait while no byte moves. `stuck`: entries cannot be placed. `version`:
         two members cannot work together. `watch`: inotify does not cover the folder.
+        `older`: a folder was restored to an older state.
       type: object
       properties:
-        kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, place, stalled, stuck, version, watch]}
+        kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, older, place, stalled, stuck, version, watch]}
         tone: {type: string, enum: [ok, busy, later, now], description: 'Nothing to do; it goes on by itself; act, but it can wait; act now'}
         node: {type: [string, 'null']}
         since: {type: [integer, 'null'], description: Milliseconds since 1970}
@@ -1652,6 +1669,7 @@ components:
         watchedDirectories: {type: integer}
         deletionsHalted: {type: [string, 'null'], x-hidden-from-guests: true, description: The reason}
         missing: {type: integer, description: Entries because of which deletions are halted}
+        olderFolder: {type: boolean, description: 'The folder was restored to an older state, and no change in it is proposed'}
         hasQuorum: {type: boolean}
         inSync: {type: boolean, description: 'Folder and catalog agree at `placedIndex`'}
         catchingUp:

@@ -73,8 +73,21 @@ final class AdminResources {
     void restoreMissing(ApiCall call) throws IOException, InterruptedException {
         call.perform(() -> {
             node.restoreMissing();
-            Polling.every(ASK_AGAIN).atMost(SCAN_MAX).until(() -> node.status().missing() == 0);
+            awaitResumed();
         });
+    }
+
+    void rollBack(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> {
+            node.rollBack();
+            awaitResumed();
+        });
+    }
+
+    private void awaitResumed() throws InterruptedException {
+        var _ = Polling.every(ASK_AGAIN)
+                .atMost(SCAN_MAX)
+                .poll(node::status, status -> status.missing() == 0 && !status.olderFolder());
     }
 
     void resumeDeletions(ApiCall call) throws IOException, InterruptedException {

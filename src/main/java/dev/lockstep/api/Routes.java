@@ -131,6 +131,7 @@ final class Routes {
         add("POST", "/v1/disks/", ADMIN, FOLDER, REFUSED, admin::acceptDisk);
         add("POST", "/v1/deletions/restore", ADMIN, FOLDER, REFUSED, admin::restoreMissing);
         add("POST", "/v1/deletions/resume", ADMIN, FOLDER, REFUSED, admin::resumeDeletions);
+        add("POST", "/v1/deletions/rollback", ADMIN, FOLDER, REFUSED, admin::rollBack);
         add("POST", "/v1/members/invite", ADMIN, NOTHING, REFUSED, admin::invite);
         add("POST", "/v1/members/remove", ADMIN, NOTHING, REFUSED, admin::remove);
         add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, admin::replace);

@@ -24,4 +24,9 @@ public sealed interface Command {
 
     /// From now on, and for good, the cluster replicates owners by number: see docs/owner.md.
     record UseOwnerNumbers() implements Command {}
+
+    /// Replaces the current [VoterRemoval], unless another step came first.
+    ///
+    /// @param after the log index of the record that it replaces; 0 if there is none
+    record StepRemoval(long after, VoterRemoval removal) implements Command {}
 }

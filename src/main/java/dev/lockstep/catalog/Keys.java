@@ -25,6 +25,8 @@ final class Keys {
     static final byte JOURNAL = 'n';
     static final byte OPERATIONS = 'o';
     static final byte LOST_STORE = 'p';
+    /// The current [VoterRemoval].
+    static final Bytes REMOVAL = Bytes.utf8("m");
     /// Present if the cluster replicates owners by number.
     static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
 

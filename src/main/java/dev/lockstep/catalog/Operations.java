@@ -4,6 +4,8 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
+import dev.lockstep.model.Proposal;
+import dev.lockstep.model.Receipt;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.util.List;
@@ -15,11 +17,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param incarnation the newest one; 0 before the first
 /// @param lastSequence the last proposal that took effect in it
-record Operations(long incarnation, long lastSequence) {
+/// @param isRevocable see [Session]
+record Operations(long incarnation, long lastSequence, boolean isRevocable) {
     /// The number of answers stored for each node.
     static final int WINDOW = 256;
 
-    private static final Operations NONE = new Operations(0, 0);
+    private static final Operations NONE = new Operations(0, 0, false);
+
+    /// The outcomes of a proposal that took effect.
+    ///
+    /// @param checksum see [Receipt]
+    record Answer(long checksum, List<Outcome> outcomes) {
+        static final Answer NONE = new Answer(Receipt.UNKNOWN, List.of());
+    }
 
     static Operations of(OrderedStore.Records records, NodeId node) {
         Bytes stored = records.get(Keys.operations(node));
@@ -29,7 +39,7 @@ record Operations(long incarnation, long lastSequence) {
                         "operation number",
                         Wire.Operations.parser(),
                         stored,
-                        last -> new Operations(last.getIncarnation(), last.getLastSequence()));
+                        last -> new Operations(last.getIncarnation(), last.getLastSequence(), last.getIsRevocable()));
     }
 
     /// @return [Result#APPLIED] if the proposal is to be applied; otherwise the reason why not
@@ -44,33 +54,40 @@ record Operations(long incarnation, long lastSequence) {
         return operation.sequence() == last + 1 ? Result.APPLIED : Result.GAP;
     }
 
-    /// @return an empty list if the answer is no longer stored
-    static List<Outcome> answer(OrderedStore.Records records, OperationId operation) {
+    /// @return [Answer#NONE] if the answer is no longer stored
+    static Answer answer(OrderedStore.Records records, OperationId operation) {
         @Nullable Bytes stored = records.get(Keys.answer(operation.node(), operation.sequence()));
         if (stored == null) {
-            return List.of();
+            return Answer.NONE;
         }
         return RecordCodec.stored("answer", Wire.Answer.parser(), stored, answer -> {
             boolean isMeant =
                     answer.getIncarnation() == operation.incarnation() && answer.getSequence() == operation.sequence();
             return isMeant
-                    ? answer.getOutcomesList().stream()
-                            .map(RecordCodec::outcome)
-                            .toList()
-                    : List.of();
+                    ? new Answer(
+                            answer.getChecksum(),
+                            answer.getOutcomesList().stream()
+                                    .map(RecordCodec::outcome)
+                                    .toList())
+                    : Answer.NONE;
         });
     }
 
-    static void write(OrderedStore.Batch batch, OperationId operation, List<Outcome> outcomes) {
+    /// Writes the state after a proposal that takes effect.
+    void write(OrderedStore.Batch batch, Proposal proposal, Answer given) {
+        OperationId operation = proposal.operation();
         NodeId node = operation.node();
         Wire.Operations last = Wire.Operations.newBuilder()
                 .setIncarnation(operation.incarnation())
                 .setLastSequence(operation.sequence())
+                .setIsRevocable(operation.incarnation() == incarnation ? isRevocable : proposal.opensSession())
                 .build();
         Wire.Answer answer = Wire.Answer.newBuilder()
                 .setIncarnation(operation.incarnation())
                 .setSequence(operation.sequence())
-                .addAllOutcomes(outcomes.stream().map(RecordCodec::outcome).toList())
+                .addAllOutcomes(
+                        given.outcomes().stream().map(RecordCodec::outcome).toList())
+                .setChecksum(given.checksum())
                 .build();
         batch.put(Keys.operations(node), Messages.encode(last));
         batch.put(Keys.answer(node, operation.sequence()), Messages.encode(answer));

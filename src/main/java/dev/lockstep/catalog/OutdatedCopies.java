@@ -1,6 +1,9 @@
 package dev.lockstep.catalog;
 
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
+import dev.lockstep.model.ConflictCause;
+import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
@@ -14,26 +17,44 @@ public final class OutdatedCopies {
 
     private OutdatedCopies() {}
 
-    /// @param put  the change that conflicted
+    /// @param put the change that conflicted
     /// @param made the copy that it became
-    /// @return the deletion of the copy, if it keeps nothing
-    public static Optional<Change> deletion(Catalog.View view, Change.Put put, EntryId made) {
+    /// @return empty if the copy or its file no longer exists
+    public static Optional<ConflictCause> cause(Catalog.View view, Change.Put put, EntryId made) {
         Entry copy = view.entry(made);
-        if (copy == null || !copy.isConflictCopy()) {
+        if (copy == null) {
             return Optional.empty();
         }
-        Entry file = put.entry()
+        return put.entry()
                 .map(view::entry)
-                .orElseGet(() -> view.child(copy.parent(), put.entryPath().name()));
-        RelativePath path = file == null ? null : view.path(file.id());
-        boolean isKept = path != null
-                && view.history(path, REVISIONS_MAX).stream()
-                        .filter(record -> record.entry().equals(file.id()))
-                        .filter(record -> record.revision().compareTo(put.base()) > 0)
-                        .flatMap(record -> record.state().stream())
-                        .anyMatch(state -> state.content().equals(copy.content()));
+                .or(() -> Optional.ofNullable(
+                        view.child(copy.parent(), put.entryPath().name())))
+                .map(file -> new ConflictCause(file.id(), put.base()));
+    }
+
+    /// @return the deletion of the copy, if it keeps nothing
+    public static Optional<Change> deletion(Catalog.View view, ConflictCause cause, EntryId made) {
+        Entry copy = view.entry(made);
+        RelativePath path = view.path(cause.file());
+        if (copy == null || path == null || !isCopy(copy, path)) {
+            return Optional.empty();
+        }
+        boolean isKept = view.history(path, REVISIONS_MAX).stream()
+                .filter(record -> record.entry().equals(cause.file()))
+                .filter(record -> record.revision().compareTo(cause.base()) > 0)
+                .flatMap(record -> record.state().stream())
+                .anyMatch(state -> state.content().equals(copy.content()));
         return isKept
                 ? Optional.of(new Change.Delete(copy.id(), copy.revision(), view.entryPath(copy.parent(), copy.name())))
                 : Optional.empty();
+    }
+
+    /// A copy that an edit has revived after its deletion has only the name of one.
+    private static boolean isCopy(Entry copy, RelativePath file) {
+        Bytes name = copy.name().bytes();
+        Bytes beginning = ConflictMark.beginning(file.name());
+        return copy.isConflictCopy()
+                || (name.size() > beginning.size()
+                        && name.slice(0, beginning.size()).equals(beginning));
     }
 }

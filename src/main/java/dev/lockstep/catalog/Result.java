@@ -8,7 +8,7 @@ public enum Result {
     DUPLICATE,
     /// An earlier proposal of the node is missing. The node sends that one first, then this one again.
     GAP,
-    /// The node has restarted since it made the proposal.
+    /// The session of the proposal has ended: its node has opened another one, or a member has revoked it.
     STALE_INCARNATION,
     /// The log index was applied before, as when the log is replayed after a restart.
     REPEATED,

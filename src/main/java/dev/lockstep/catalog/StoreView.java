@@ -7,8 +7,8 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
-import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
+import dev.lockstep.model.Receipt;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.model.StoreId;
@@ -194,8 +194,20 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public List<Outcome> outcomes(OperationId operation) {
-        return Operations.answer(records, operation);
+    public List<Outcome> outcomes(Receipt proposal) {
+        Operations.Answer answer = Operations.answer(records, proposal.operation());
+        return proposal.matches(new Receipt(proposal.operation(), answer.checksum())) ? answer.outcomes() : List.of();
+    }
+
+    @Override
+    public Optional<VoterRemoval.Recorded> removal() {
+        return VoterRemoval.current(records);
+    }
+
+    @Override
+    public Session session(NodeId node) {
+        Operations last = Operations.of(records, node);
+        return new Session(last.incarnation(), last.isRevocable());
     }
 
     @Override

@@ -13,10 +13,9 @@ import java.util.TreeMap;
 
 /// Decides whether a voter can leave without taking away the majority, or the last copy of a content. Pure.
 ///
-/// [Members#remove] asks the servers that stay to count and copy contents as if the voter had left (`Redundancy`),
-/// and waits up to 20 s for them. Without `--force` it refuses if no majority of the remaining voters answers, if
-/// only the voter holds a content, or if the count is incomplete. Otherwise it commits that the store is lost for
-/// good, hands over leadership, and changes Raft's members. Readers leave unchecked. The last server cannot leave.
+/// A [RemovalRun] asks the servers that stay to count and copy contents as if the voter had left (`Redundancy`).
+/// Without `--force` it refuses if no majority of the remaining voters answers, if only the voter holds a content, or
+/// if the count is incomplete. Readers leave unchecked.
 ///
 /// @param logIndex  the commit index when the removal was ordered
 /// @param answering the voters that answer

@@ -8,8 +8,15 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.StoreId;
+import dev.lockstep.periodic.Futures;
+import dev.lockstep.wire.Messages;
+import dev.lockstep.wire.Wire;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -19,6 +26,8 @@ import java.util.function.Supplier;
 /// Members report their format at least every 15 seconds. One that returns to an older version is therefore known
 /// soon; a command that was proposed before stops it with a line that names the remedy. Thread-safe.
 public final class Formats {
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
+
     private final Supplier<MemberList> members;
     private final Catalog catalog;
     private final Map<StoreId, Integer> reported = new ConcurrentHashMap<>();
@@ -32,6 +41,23 @@ public final class Formats {
     /// @param format the newest one that the member reads; 0 if it does not say so, as the first versions
     public void reported(StoreId member, int format) {
         reported.put(member, Math.max(1, format));
+    }
+
+    /// Asks the members that are not known to read the newest format, so that no report has to be waited for. Blocks.
+    void ask(PeerQuestions questions) throws InterruptedException {
+        Map<Member, CompletableFuture<Bytes>> asked = new LinkedHashMap<>();
+        behind().forEach(member ->
+                asked.put(member, questions.call(member.node(), PeerQuestions.REPORT, Bytes.EMPTY, ASK_TIMEOUT)));
+        for (Map.Entry<Member, CompletableFuture<Bytes>> one : asked.entrySet()) {
+            try {
+                Bytes report = Futures.await(one.getValue(), ASK_TIMEOUT);
+                reported(
+                        one.getKey().store(),
+                        Messages.decode(Wire.NodeReport.parser(), report).getReadsFormat());
+            } catch (IOException silent) {
+                // Its format stays unknown.
+            }
+        }
     }
 
     /// Whether every member, learners included, can read this format. Takes microseconds and no call.
@@ -69,7 +95,7 @@ public final class Formats {
     }
 
     /// The format that a new member must be able to read: the log has such commands, or any member may propose one.
-    /// Nobody proposes [CommandCodec#OWNER_NUMBERS] unasked.
+    /// Nobody proposes later formats than [CommandCodec#MANY_CHANGES] unasked.
     int required() {
         return Math.max(inLog(), Math.min(CommandCodec.MANY_CHANGES, readByAll(CommandCodec.FORMAT)));
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// 3. [#recordRemoval] notes that the cluster has refused the old key.
 /// 4. [#complete] puts the new key in its place at the next start, after which [Promotion] makes it a member.
 ///
-/// Thread-safe.
+/// Other removals and renewals wait from the first step until the new key votes ([RemovalQueue]). Thread-safe.
 public final class KeyRenewal {
     /// Has the new key, terms and identity, under the names that they have in the state directory.
     private static final String DIRECTORY = "renewal";
@@ -85,8 +85,9 @@ public final class KeyRenewal {
                     + " in by `lockstep invite`");
         }
         try {
-            members.requireDispensable(self.node(), survey);
-        } catch (Members.Needed needed) {
+            var _ = members.remove(
+                    new RemovalRun.Order(members.required(self.node()), _ -> false, Optional::empty, true), survey);
+        } catch (RemovalRun.Needed needed) {
             throw new IOException(
                     self.node() + " keeps its key, because it would have to leave for a moment: " + needed.reason,
                     needed);
@@ -109,10 +110,21 @@ public final class KeyRenewal {
         members.decide(new Command.Admit(Digest.of(members.invitation().secret()), self.node(), renewed.store()));
         Set<StoreId> lost = new HashSet<>(members.lostStores(self.node()));
         lost.add(self.store());
-        List<Member> others = members.list().stream()
+        new Identity(Identity.read(state).orElseThrow().cluster(), renewed, others(), lost.size()).write(files, next);
+    }
+
+    private List<Member> others() {
+        return members.list().stream()
                 .filter(one -> !one.node().equals(self.node()))
                 .toList();
-        new Identity(Identity.read(state).orElseThrow().cluster(), renewed, others, lost.size()).write(files, next);
+    }
+
+    /// Other members may have renewed their keys while this one waited for its turn, and the new store has to know
+    /// them.
+    private Optional<StoreId> updateSuccessor() throws IOException {
+        Identity next = successor(state).orElseThrow();
+        new Identity(next.cluster(), next.self(), others(), next.replacements()).write(files, state.resolve(DIRECTORY));
+        return Optional.of(next.self().store());
     }
 
     /// Waits for [#begin], and removes the old store.
@@ -121,7 +133,9 @@ public final class KeyRenewal {
     public Optional<Duration> round(Departure.Survey survey) throws InterruptedException {
         ordered.acquire();
         try {
-            var _ = members.remove(self.node(), false, survey);
+            var _ = members.remove(
+                    new RemovalRun.Order(members.required(self.node()), _ -> false, this::updateSuccessor, false),
+                    survey);
             return Optional.empty();
         } catch (IOException notNow) {
             String obstacle = String.valueOf(notNow.getMessage());

@@ -5,8 +5,8 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.MemberChange;
-import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.consensus.MemberList;
+import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.model.Address;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.NodeId;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class Members implements FoundingAnswers.MemberView {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /// For the count that names the losses of a forced removal.
-    private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -45,6 +42,7 @@ public final class Members implements FoundingAnswers.MemberView {
     private final Consensus consensus;
     private final Catalog catalog;
     private final MemberAddresses addresses;
+    private final PeerCalls calls;
     private final InstantSource clock;
     private final LostMembers lost;
     private final Formats formats;
@@ -57,6 +55,7 @@ public final class Members implements FoundingAnswers.MemberView {
             Consensus consensus,
             Catalog catalog,
             MemberAddresses addresses,
+            PeerCalls calls,
             Path state,
             InstantSource clock)
             throws IOException {
@@ -64,6 +63,7 @@ public final class Members implements FoundingAnswers.MemberView {
         this.consensus = consensus;
         this.catalog = catalog;
         this.addresses = addresses;
+        this.calls = calls;
         this.clock = clock;
         this.formats = new Formats(self, consensus::members, catalog);
         this.lost = LostMembers.read(state);
@@ -156,7 +156,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return made;
     }
 
-    /// Removes a member, once the servers that stay hold its contents: see [Departure]. Its folder is left unchanged;
+    /// Removes a member, once the servers that stay hold its contents: see [RemovalRun]. Its folder is left unchanged;
     /// its store can never return.
     ///
     /// @param isForced whether to go on although the majority or last copies are lost
@@ -164,84 +164,18 @@ public final class Members implements FoundingAnswers.MemberView {
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
-        return remove(required(node), _ -> isForced, survey);
+        return remove(new RemovalRun.Order(required(node), _ -> isForced), survey);
     }
 
-    private List<String> remove(Member old, Predicate<Departure> isForced, Departure.Survey survey)
-            throws IOException, InterruptedException {
-        List<String> losses = lossesWithout(old, isForced, survey);
-        decide(new Command.PermitReplacement(old.node(), old.store()));
-        handOver(old);
-        change(new MemberChange(old, Standing.GONE));
-        return losses;
-    }
-
-    /// @throws IOException if [#remove] would refuse
-    void requireDispensable(NodeId node, Departure.Survey survey) throws IOException, InterruptedException {
-        var _ = lossesWithout(required(node), _ -> false, survey);
-    }
-
-    private List<String> lossesWithout(Member old, Predicate<Departure> isForced, Departure.Survey survey)
-            throws IOException, InterruptedException {
-        NodeId node = old.node();
-        if (all().size() == 1) {
-            throw new IOException(node + " is the only member: to end the cluster, stop it");
+    List<String> remove(RemovalRun.Order order, Departure.Survey survey) throws IOException, InterruptedException {
+        formats.ask(new PeerQuestions(self, calls, this::all, this::all));
+        boolean isRecorded = formats.mayPropose(CommandCodec.REMOVALS);
+        RemovalRun run = new RemovalRun(
+                new RemovalRun.Context(self.node(), consensus, catalog, survey, isRecorded, System::nanoTime), order);
+        for (Optional<Duration> pause = run.round(); pause.isPresent(); pause = run.round()) {
+            Thread.sleep(pause.get());
         }
-        if (servers().equals(List.of(old))) {
-            throw new IOException(node + " is the only member with the folder: let another server in first");
-        }
-        return list().contains(old) ? prepare(old, isForced, survey) : List.of();
-    }
-
-    /// Waits for the other servers to copy the contents of a voter.
-    private List<String> prepare(Member leaving, Predicate<Departure> isForced, Departure.Survey survey)
-            throws IOException, InterruptedException {
-        long logIndex = patiently(() -> Futures.await(consensus.readIndex(), CHANGE_TIMEOUT));
-        long beganNanos = System.nanoTime();
-        while (true) {
-            Departure departure = Departure.survey(consensus.members(), leaving, logIndex, survey);
-            Duration patience = isForced.test(departure) && departure.isCounted() ? FORCED_PATIENCE : PATIENCE;
-            if (departure.isPreparing() && System.nanoTime() - beganNanos < patience.toNanos()) {
-                Thread.sleep(RETRY);
-            } else if (departure.losses().isEmpty() || isForced.test(departure)) {
-                return departure.losses();
-            } else {
-                throw new Needed(
-                        leaving.node(),
-                        "without it, " + String.join("; ", departure.losses())
-                                + (departure.isPreparing()
-                                        ? ". The servers go on copying: repeat the command later"
-                                        : ". See lockstep status"));
-            }
-        }
-    }
-
-    /// The cluster cannot do without a member.
-    static final class Needed extends IOException {
-        /// With the way out, for people.
-        final String reason;
-
-        private Needed(NodeId node, String reason) {
-            super(node + " stays a member: " + reason + ", or accept the loss with --force");
-            this.reason = reason;
-        }
-    }
-
-    /// Transfers leadership before the leader is removed, so that no election is needed.
-    private void handOver(Member leaving) throws InterruptedException {
-        if (!leaving.node().equals(consensus.status().leader())) {
-            return;
-        }
-        for (Member next : servers()) {
-            if (!next.equals(leaving)) {
-                try {
-                    Futures.await(consensus.transferLeadership(next), CHANGE_TIMEOUT);
-                    return;
-                } catch (IOException refused) {
-                    // Without a transfer, an election follows.
-                }
-            }
-        }
+        return run.losses();
     }
 
     /// @param command to run on the returning server; empty in a cluster without keys, where its usual command is
@@ -267,7 +201,8 @@ public final class Members implements FoundingAnswers.MemberView {
                         + " will be undone; if they are to be replicated, add --writes to this command")
                 .filter(_ -> isReader(node) && !writes);
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
-                ? remove(required(node), departure -> isForced || !departure.isAnswering(), survey)
+                ? remove(
+                        new RemovalRun.Order(required(node), departure -> isForced || !departure.isAnswering()), survey)
                 : List.of();
         return new Replaced(
                 self.store().isKey() ? Optional.of(invite() + " --id " + node + role) : Optional.empty(),
@@ -291,8 +226,10 @@ public final class Members implements FoundingAnswers.MemberView {
         }
         Address last =
                 addresses.book().address(old.get().store()).orElse(old.get().address());
-        List<String> losses =
-                remove(old.get(), departure -> last.equals(newcomer.address()) && !departure.isAnswering(), survey);
+        List<String> losses = remove(
+                new RemovalRun.Order(
+                        old.get(), departure -> last.equals(newcomer.address()) && !departure.isAnswering()),
+                survey);
         log.atWarn()
                 .addKeyValue("node", node)
                 .addKeyValue("givenUp", losses)
@@ -336,7 +273,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return all().stream().filter(member -> member.node().equals(node)).findFirst();
     }
 
-    private Member required(NodeId node) throws IOException {
+    Member required(NodeId node) throws IOException {
         return member(node)
                 .orElseThrow(() -> new IOException(node + " is no member; members are "
                         + all().stream().map(member -> member.node().value()).toList()));

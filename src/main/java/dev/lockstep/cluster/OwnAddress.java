@@ -148,6 +148,15 @@ public final class OwnAddress {
                 + " --listen " + better);
     }
 
+    static boolean isIpAddress(Address address) {
+        try {
+            InetAddress _ = InetAddress.ofLiteral(address.host());
+            return true;
+        } catch (IllegalArgumentException name) {
+            return false;
+        }
+    }
+
     static boolean isLiteral(String host) {
         try {
             return InetAddress.ofLiteral(host).isLoopbackAddress();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param role          of this node
 /// @param leader        null if none is known
 /// @param commitIndex   the highest that this node knows
-/// @param appliedIndex  the last log index in this node's catalog
+/// @param appliedIndex  the last log index that was handed to the catalog; during a replay, the catalog is ahead
 /// @param snapshotIndex of the newest snapshot, -1 without one
 /// @param hasQuorum     whether the leader reaches a majority, or a follower has a leader
 /// @param peers         the other members; figures that only a leader has are -1 on other nodes

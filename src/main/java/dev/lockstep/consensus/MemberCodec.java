@@ -51,6 +51,7 @@ public final class MemberCodec {
         return Messages.encode(Wire.MemberChange.newBuilder()
                 .setMember(encode(change.member()).toBuilder().setWrites(writes))
                 .setStanding(Wire.MemberChange.Standing.valueOf(known.name()))
+                .addAllStaying(change.staying().stream().map(StoreId::value).toList())
                 .build());
     }
 
@@ -60,6 +61,7 @@ public final class MemberCodec {
                 decode(change.getMember()),
                 change.getMember().getWrites()
                         ? Standing.WRITING_READER
-                        : Standing.valueOf(change.getStanding().name()));
+                        : Standing.valueOf(change.getStanding().name()),
+                change.getStayingList().stream().map(StoreId::new).toList());
     }
 }

@@ -108,6 +108,16 @@ public final class FolderContents {
         return own != null && own.grownAt().isPresent();
     }
 
+    /// Makes the file durable that is proposed with a content, if there is one.
+    public void syncProposed(Digest digest) throws IOException {
+        ProposedFile own = proposed.get(digest);
+        if (own != null) {
+            try (FileHandle file = folder.openRead(own.path())) {
+                file.datasync();
+            }
+        }
+    }
+
     /// Whether a change with this content is being copied or proposed.
     public boolean isProposed(Digest digest) {
         return proposed.containsKey(digest);

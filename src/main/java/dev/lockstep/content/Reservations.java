@@ -58,6 +58,11 @@ public final class Reservations {
         return (room.bytes() >= wanted && room.files() > 0) || maker.makeRoom(wanted);
     }
 
+    boolean isSpareTaken() throws IOException {
+        Room room = room();
+        return room.bytes() < spareBytes(room) / 2 || room.files() < SPARE_FILES / 2;
+    }
+
     /// An empty reservation, for which old contents are pruned. It may wait for that, so not for the control loop.
     Reservation pruning() {
         return new Reservation(maker, true);

@@ -25,6 +25,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -208,7 +209,13 @@ public final class Edits {
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
             Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
-            Futures.get(transfer.makeDurable(file, Optional.of(path)), Polling.left(deadline));
+            CompletableFuture<Void> leased =
+                    replica.lease(file.digest(), () -> transfer.makeDurable(file, Optional.of(path)));
+            try {
+                Futures.get(leased, Polling.left(deadline));
+            } finally {
+                leased.cancel(false);
+            }
             return true;
         } catch (IOException | TimeoutException unheard) {
             store.stagedToHistory(file.digest());

@@ -131,7 +131,6 @@ public final class FileWriter {
     private final class Saving extends FileEdit {
         private final NewAttributes fresh;
         private final Uploads.@Nullable Received received;
-        private boolean isSpread;
 
         private Saving(
                 RelativePath path,
@@ -175,8 +174,7 @@ public final class FileWriter {
             if (received == null || received.inline().isPresent()) {
                 return new Prepared.Ready(received == null ? Optional.empty() : received.inline());
             }
-            isSpread = isSpread || edits.replicate(received.file(), path, deadline);
-            return isSpread ? Prepared.nothing() : new Prepared.NotInTime();
+            return edits.replicate(received.file(), path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
         }
 
         @Override

@@ -70,6 +70,11 @@ public final class MountedDisks {
         return Stream.concat(tops.stream(), away.keySet().stream()).anyMatch(top -> top.startsWith(directory));
     }
 
+    /// The top directories of the disks that scans have found so far.
+    public Set<RelativePath> tops() {
+        return Set.copyOf(tops);
+    }
+
     /// Whether a disk was mounted or unmounted since the last call.
     public boolean haveChanged() {
         return table != null && table.refresh();

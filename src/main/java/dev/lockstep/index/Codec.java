@@ -15,6 +15,8 @@ public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T>
 
     public static final Codec<EntryId> ENTRY =
             new Codec<>((out, id) -> out.putLong(id.value()), in -> new EntryId(in.getLong()));
+    public static final Codec<Long> NUMBER = new Codec<>((out, number) -> putSigned(out, number), Codec::getSigned);
+
     /// Must be the last part of a key or value.
     public static final Codec<Name> NAME =
             new Codec<>((out, name) -> out.put(name.bytes().unsafeArray()), in -> new Name(Bytes.copyOf(in)));

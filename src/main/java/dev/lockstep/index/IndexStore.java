@@ -1,5 +1,6 @@
 package dev.lockstep.index;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +48,9 @@ public interface IndexStore extends AutoCloseable {
 
     /// Atomic.
     void write(List<Write> writes);
+
+    /// Makes the writes so far durable. Stores in memory do nothing.
+    default void sync() throws IOException {}
 
     @Override
     void close();

@@ -1,12 +1,17 @@
 package dev.lockstep.index;
 
 import dev.lockstep.model.OperationId;
+import dev.lockstep.model.Receipt;
 import java.util.List;
 
 /// A proposal of this node, stored before it is sent: the node may miss the outcome, for instance in a crash.
-public record ProposalRecord(OperationId operation, List<RecordedChange> changes) {
+public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
     public ProposalRecord {
         changes = List.copyOf(changes);
+    }
+
+    public OperationId operation() {
+        return receipt.operation();
     }
 
     /// One change.

@@ -3,8 +3,8 @@ package dev.lockstep.model;
 /// Identifies a proposal, so that it takes effect only once even if it is proposed several times.
 ///
 /// @param node the proposer
-/// @param incarnation number of the proposer's start, `>= 1`; durable before the first proposal
-/// @param sequence number of the proposal since that start, `>= 1`
+/// @param incarnation number of the proposer's session, `>= 1`
+/// @param sequence number of the proposal in that session, `>= 1`
 public record OperationId(NodeId node, long incarnation, long sequence) {
     public OperationId {
         if (incarnation < 1 || sequence < 1) {

@@ -58,7 +58,13 @@ record Agreement(
             run.lastRun().markRestored();
         }
         Members members = new Members(
-                self, consensus, catalog, endpoint.addresses(), run.config().state(), InstantSource.system());
+                self,
+                consensus,
+                catalog,
+                endpoint.addresses(),
+                port,
+                run.config().state(),
+                InstantSource.system());
         KnownMembers known = new KnownMembers(endpoint.identity(), consensus, port);
         port.trust(known);
         port.serve(
@@ -70,9 +76,9 @@ record Agreement(
                         storage.folder(),
                         port,
                         InstantSource.system()));
-        port.serve("cluster.", (_, method, request) -> switch (method) {
+        port.serve("cluster.", (caller, method, request) -> switch (method) {
             case KnownMembers.LIST -> known.list();
-            case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(request);
+            case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(caller, request, port);
             default -> throw new IOException("no such call: " + method);
         });
         return new Agreement(

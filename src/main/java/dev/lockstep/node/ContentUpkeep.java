@@ -1,6 +1,7 @@
 package dev.lockstep.node;
 
 import dev.lockstep.cluster.PeerQuestions;
+import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.retention.HistoryKeeper;
@@ -56,7 +57,8 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
         } else {
             contents.makesRoom(history.roomMaker());
             life.paced("history", history::round);
-            StagedSweep sweep = new StagedSweep(sources, agreement.consensus()::readIndex);
+            Consensus consensus = agreement.consensus();
+            StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
             life.paced("undone", undone::round);
         }

@@ -31,6 +31,7 @@ record Endpoint(
         PeerLines lines = NodeLines.real();
         PeerPort port =
                 run.life().add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), lines));
+        addresses.requireNoOriginal(self, port);
         FoundingAnswers answers = new FoundingAnswers(config.peers(), own);
         Identity identity = config.hasKeys() ? own.member() : found(run, port, answers);
         return new Endpoint(self, identity, port, addresses, lines, answers);

@@ -7,6 +7,7 @@ import dev.lockstep.folder.UniqueMounts;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.replica.PowerLoss;
 import dev.lockstep.replica.PreviousRun;
+import dev.lockstep.replica.SyncPoint;
 import dev.lockstep.state.DurableFiles;
 import dev.lockstep.state.Machine;
 import dev.lockstep.state.NodeHome;
@@ -64,7 +65,7 @@ public final class LastRun {
         long beforeNanos = 0;
         if (now.isRecovering()) {
             beforeNanos = lossNanos(machine, before.get(), home, latestNanos(clock, lastNanos), lastNanos);
-            loss = Optional.of(new PowerLoss(now.syncedIndex(), durableNanos(now), beforeNanos));
+            loss = Optional.of(PowerLoss.of(now.syncedIndex(), now.syncedMillis(), beforeNanos));
             log.atWarn()
                     .addKeyValue("syncPoint", now.syncedIndex())
                     .log("the previous run was cut off by a power loss or a disk failure; checking all writes since the"
@@ -109,7 +110,7 @@ public final class LastRun {
         record.write(files, home.state());
         long beforeNanos = latestNanos(clock, lastNanos);
         RunRecord.date(home.state(), beforeNanos);
-        powerLoss = Optional.of(new PowerLoss(record.syncedIndex(), durableNanos(record), beforeNanos));
+        powerLoss = Optional.of(PowerLoss.of(record.syncedIndex(), record.syncedMillis(), beforeNanos));
     }
 
     /// Whether a mere kill would let the log win again, also over deletions of users: the recovery from a loss ends
@@ -145,15 +146,15 @@ public final class LastRun {
     ///
     /// @param failed called with the reason if the node has to stop
     Durability durability(FolderRoot folder, FolderRoot state, Consumer<Throwable> failed) {
-        powerLoss.ifPresent(loss -> {
-            Durability.forgetCached(folder, loss.sinceNanos());
-            Durability.forgetCached(state, loss.sinceNanos());
+        powerLoss.ifPresent(_ -> {
+            Durability.forgetCached(folder, durableNanos());
+            Durability.forgetCached(state, durableNanos());
         });
         return new Durability(List.of(folder, state), System::nanoTime, this::doubt, failed::accept);
     }
 
-    synchronized void synced(long logIndex) {
-        record = record.synced(logIndex, clock.millis());
+    synchronized void synced(SyncPoint point) {
+        record = record.synced(point.logIndex(), clock.millis() - point.took().toMillis());
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
@@ -173,12 +174,12 @@ public final class LastRun {
     }
 
     /// Makes all writes durable and records a clean end. Call this after the folder's loop has ended.
-    synchronized void end(FolderReplica replica, Durability durability) {
+    synchronized void end(FolderReplica replica) {
         if (!replica.isRecovered()) {
             return;
         }
         try {
-            durability.sync();
+            replica.syncAtEnd();
             record = record.ended();
             record.write(files, home.state());
         } catch (IOException failure) {

@@ -2,6 +2,7 @@ package dev.lockstep.node;
 
 import dev.lockstep.cluster.BootstrapAnswers;
 import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.cluster.MemberAddresses;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.cluster.Promotion;
 import dev.lockstep.cluster.Seats;
@@ -31,8 +32,12 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
             PeerQuestions questions = agreement.questions();
             Supplier<List<NodeId>> told =
                     terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
-            life.paced(
-                    "addresses", endpoint.addresses().announce(self, replication.start(), told, questions, life::fail));
+            MemberAddresses.Audience audience = new MemberAddresses.Audience(
+                    told,
+                    questions,
+                    endpoint.port(),
+                    () -> agreement.consensus().status().hasQuorum());
+            life.paced("addresses", endpoint.addresses().announce(self, replication.start(), audience, life::fail));
         }
         JoiningFolder folder = new JoiningFolder(
                 terms.precedence(),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param watch           `ok` or `degraded`
 /// @param watchReason     reason why the watch is degraded
 /// @param deletionsHalted reason why deletions are halted; null if they are proposed
+/// @param olderFolder     whether that is because the folder was restored to an older state; then all changes wait
 /// @param missing         number of missing entries, if deletions are halted because of them; else 0
 /// @param placedEntries   number of entries placed since the start
 /// @param fileBytes       total size of all files in the catalog
@@ -73,6 +74,7 @@ public record NodeStatus(
         int watchedDirectories,
         @Nullable String deletionsHalted,
         long missing,
+        boolean olderFolder,
         boolean hasQuorum,
         boolean inSync,
         @Nullable CatchUpStatus catchingUp,

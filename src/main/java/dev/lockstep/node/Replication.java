@@ -72,7 +72,12 @@ record Replication(
                 agreement.consensus()::windowBytes,
                 members.formats()::changesMax);
         ClusterLink link = new ClusterLink(
-                run.node(), endpoint.identity().incarnation(start), transfer, log, members.formats()::encode);
+                endpoint.identity().cluster().toString(),
+                run.node(),
+                endpoint.identity().incarnation(start),
+                transfer,
+                log,
+                members.formats()::encode);
         // The replica and the watch call each other, but only after both have begun.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
@@ -113,7 +118,7 @@ record Replication(
                         listed -> watch.get().listed(listed),
                         made -> watch.get().watchEmpty(made)),
                 FolderReplica.Thresholds.USUAL);
-        life.atClose(() -> run.lastRun().end(replica, stores.durability()));
+        life.atClose(() -> run.lastRun().end(replica));
         return life.add(replica);
     }
 

@@ -33,6 +33,11 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
     }
 
     @Override
+    public Set<Digest> claimed(List<Digest> contents) {
+        return search.claimants(contents).byContent().keySet();
+    }
+
+    @Override
     public boolean lackNothing() throws InterruptedException {
         return havePlaced(catalog.appliedIndex());
     }

@@ -50,7 +50,11 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
             return new MemberCondition(
                     Severity.LATER,
                     "deletions halted",
-                    report.getMissing() == 0 ? report.getDeletionsHalted() : entries(report.getMissing()) + " missing");
+                    report.getIsFolderOlder()
+                            ? "folder restored to an older state"
+                            : report.getMissing() == 0
+                                    ? report.getDeletionsHalted()
+                                    : entries(report.getMissing()) + " missing");
         }
         if (member.isRefused()) {
             return new MemberCondition(

@@ -57,6 +57,7 @@ final class OwnReport {
                 .setAreFewHoldersLasting(status.holders().isLasting())
                 .setIsCountingHolders(status.holders().isCounting())
                 .setNoHolders(status.holders().none())
+                .setIsFolderOlder(status.olderFolder())
                 .setNoRoom(status.noRoom().size())
                 .setNoRoomReason(
                         status.noRoom().isEmpty()

@@ -217,6 +217,9 @@ public record Verdict(
 
     private static Finding halted(MemberFacts member, ClusterFacts facts) {
         Wire.NodeReport report = member.report();
+        if (report.getIsFolderOlder()) {
+            return older(member, facts);
+        }
         boolean isMissing = report.getMissing() > 0;
         Finding draft = new Finding(
                 "halted",
@@ -248,6 +251,24 @@ public record Verdict(
                     on(member, facts, RESUME),
                     null));
         }
+        return draft;
+    }
+
+    private static Finding older(MemberFacts member, ClusterFacts facts) {
+        Finding draft = new Finding(
+                "older",
+                Severity.NOW,
+                "The folder of " + member.node() + " was restored to an older state.",
+                "It has outdated files, and no change on " + member.node() + " is replicated until you decide.");
+        draft.node = member.node();
+        draft.steps.add(new Advice(
+                "To bring it up to date and keep its edits, run this on " + member.node() + ":",
+                on(member, facts, "lockstep resume --restore"),
+                null));
+        draft.steps.add(new Advice(
+                "To roll all nodes back to it, run this instead. The newer files stay in the history.",
+                on(member, facts, "lockstep resume --rollback"),
+                null));
         return draft;
     }
 

@@ -5,20 +5,22 @@ import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Staging;
+import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
+import dev.lockstep.folder.MountedDisks;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Attributes;
+import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.FirstInOrder;
-import dev.lockstep.model.Name;
+import dev.lockstep.model.EntryPath;
+import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.periodic.Futures;
@@ -31,13 +33,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,8 @@ import org.slf4j.LoggerFactory;
 
 /// Repairs the folder after a power loss. A file that was changed since the last sync point and differs from the
 /// catalog is recorded as an old revision, so that the plan replaces it. Content that no revision has is kept as
-/// a new file. Owned by the control loop.
+/// an undone version in the history of its path. The [WaitingChanges] are programs' work, and stay. Owned by the
+/// control loop.
 final class AfterPowerLoss {
     private static final Logger log = LoggerFactory.getLogger(AfterPowerLoss.class);
 
@@ -54,11 +57,9 @@ final class AfterPowerLoss {
     private static final int REVISIONS_MAX = 64;
 
     private static final int FETCH_SECONDS_MAX = 30;
-    /// Only the first revisions after the last sync point can have reached the folder before the loss. The node may
-    /// have received any number of later ones since it started again.
-    private static final int RECENT_MAX = 20_000;
 
     private final PowerLoss loss;
+    private final NodeId self;
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
@@ -67,15 +68,40 @@ final class AfterPowerLoss {
     private final ContentStore contents;
     private final PeerContents peers;
     private final LostDirectories directories;
+    private final WaitingChanges waiting;
+    private final UndoneFiles undone;
     private final Set<Inode> read = new HashSet<>();
     /// The results of reading in the background.
-    private final Map<Item, Optional<HistoryRecord>> revisions = new HashMap<>();
+    private final Map<Item, Diagnosis> diagnoses = new HashMap<>();
 
+    private final Set<Item> settled = new HashSet<>();
     private boolean isReading;
-    private @Nullable Map<Long, HistoryRecord> recent;
+    private @Nullable RecentRevisions recent;
 
-    AfterPowerLoss(PowerLoss loss, SharedState shared) {
+    /// A file that the loss may have damaged.
+    ///
+    /// @param base its record, or that of the missing file whose name it has
+    private record Doubtful(
+            Item item, RelativePath path, @Nullable IndexRecord base) {}
+
+    /// @param revision that the file holds, whole or torn
+    private record Diagnosis(@Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate) {}
+
+    /// The fate of the bytes in a file.
+    private enum Fate {
+        /// They are a program's work.
+        EDIT,
+        /// They are a revision, or nothing, or a copy of them has been kept.
+        REPLACED,
+        /// No copy of them could be kept.
+        CONFLICT_COPY
+    }
+
+    AfterPowerLoss(PowerLoss loss, SharedState shared, WaitingChanges waiting) {
+        this.waiting = waiting;
+        this.undone = shared.stores().undone();
         this.loss = loss;
+        this.self = shared.cluster().node();
         this.catalog = shared.stores().catalog();
         this.index = shared.stores().index();
         this.observation = shared.observation();
@@ -90,29 +116,64 @@ final class AfterPowerLoss {
     ///
     /// @return whether [#settle] has to wait for them
     boolean readInBackground(DirtySet dirty, Background background) {
-        Map<Item, RelativePath> unread = new HashMap<>();
+        List<Doubtful> unread = new ArrayList<>();
         for (Inode inode : isReading ? Set.<Inode>of() : dirty.files()) {
             Item item = observation.item(inode);
             RelativePath path = item == null || !isDoubtful(item) ? null : locations.path(item.diskName());
             // Once for each file: a program may be writing to it all the time.
-            if (path != null && read.add(inode)) {
-                unread.put(item, path);
+            if (item != null && path != null && read.add(inode)) {
+                unread.add(new Doubtful(item, path, base(item)));
             }
         }
         if (!unread.isEmpty()) {
             isReading = true;
             background.run(
                     () -> {
-                        Map<Item, Optional<HistoryRecord>> found = new HashMap<>();
-                        unread.forEach((item, path) -> found.put(item, provenRevision(item, path)));
+                        Map<Item, Diagnosis> found = new HashMap<>();
+                        unread.forEach(one -> found.put(one.item(), examine(one)));
                         return found;
                     },
                     found -> {
-                        revisions.putAll(found);
+                        diagnoses.putAll(found);
                         isReading = false;
                     });
         }
         return isReading;
+    }
+
+    private @Nullable IndexRecord base(Item item) {
+        IndexRecord own = index.record(item.inode());
+        IndexRecord before = own == null ? index.at(item.diskName()) : null;
+        return before != null
+                        && observation.isLost(before.inode())
+                        && !before.content().isDirectory()
+                        && !item.content().isDirectory()
+                ? before
+                : own;
+    }
+
+    /// On a worker.
+    private Diagnosis examine(Doubtful file) {
+        Item item = file.item();
+        IndexRecord base = file.base();
+        Optional<HistoryRecord> revision = provenRevision(item, file.path());
+        if (base != null && isEdit(item, base, revision)) {
+            return new Diagnosis(base, revision, Fate.EDIT);
+        }
+        boolean isUnknown = base != null && revision.isEmpty() && isWorthKeeping(item, base, file.path());
+        return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED);
+    }
+
+    /// A note is outdated if the file holds a later revision, or the remains of one that this node has proposed: the
+    /// loss has taken the record of that commit.
+    private boolean isEdit(Item item, IndexRecord base, Optional<HistoryRecord> revision) {
+        boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
+                .filter(one -> one.by().node().equals(self)
+                        || one.state().orElseThrow().content().equals(item.content()))
+                .isPresent();
+        return waiting.hasContent(item)
+                ? !isCommitted
+                : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 
     void settle(DirtySet dirty) {
@@ -126,10 +187,12 @@ final class AfterPowerLoss {
                 dirty.entries().add(record.id());
             }
             if (item == null && record != null) {
-                index.below(inode).forEach(below -> files.addLast(below.inode()));
-                forgetIfLost(record);
+                if (!isDeleted(record)) {
+                    index.below(inode).forEach(below -> files.addLast(below.inode()));
+                    forgetIfLost(record);
+                }
             } else if (item != null && record == null && item.content().isDirectory()) {
-                directories.record(item, this::isDoubtful);
+                directories.record(item, one -> isDoubtful(one) && !waiting.hasName(one));
             } else if (item != null && isDoubtful(item)) {
                 settle(item, record);
             }
@@ -140,7 +203,8 @@ final class AfterPowerLoss {
     /// Copies lost ones again from the revisions that begin with them.
     void restoreBeginnings() {
         Map<EntryId, Content> next = new HashMap<>();
-        for (HistoryRecord line : catalog.walk(view -> view.supersededSince(loss.syncedIndex(), RECENT_MAX))
+        for (HistoryRecord line : catalog.walk(
+                        view -> view.supersededSince(loss.syncedIndex(), RecentRevisions.COUNT_MAX))
                 .reversed()) {
             if (line.state().isPresent() && line.state().get().content() instanceof Content.File old) {
                 Entry live = catalog.read(view -> view.entry(line.entry()));
@@ -166,11 +230,59 @@ final class AfterPowerLoss {
     }
 
     private boolean isDoubtful(Item item) {
-        return item.isRead() && isTouched(item.stamp()) && observation.isDiffering(item.inode());
+        return item.isRead()
+                && observation.isDiffering(item.inode())
+                && (isTouched(item.stamp()) || isOfThisNode(item));
     }
 
-    private boolean isTouched(@Nullable Stamp stamp) {
-        return stamp != null && stamp.ctimeNanos() >= loss.sinceNanos() && stamp.ctimeNanos() <= loss.beforeNanos();
+    /// Whether this node has written the file lately, also if the clock was set meanwhile: no program has changed it
+    /// since it was recorded, or it has the time of a revision that was current after the last sync point.
+    private boolean isOfThisNode(Item item) {
+        IndexRecord record = index.record(item.inode());
+        if (record != null
+                && record.stamp().ctimeNanos() == item.stamp().ctimeNanos()
+                && !record.content().equals(item.content())) {
+            return true;
+        }
+        RelativePath path = item.stamp().ctimeNanos() < loss.sinceNanos() ? locations.path(item.diskName()) : null;
+        if (path == null || item.content().isDirectory()) {
+            // The loss may have undone its removal, or its move: see [LostDirectories].
+            return path != null && (record == null || isChangedSince(record));
+        }
+        return revisions(record == null ? EntryId.ROOT : record.id(), path, item.stamp()).stream()
+                .filter(one -> one.superseded()
+                                .map(HistoryRecord.Superseded::by)
+                                .orElse(one.revision())
+                                .logIndex()
+                        > loss.syncedIndex())
+                .flatMap(one -> one.state().stream())
+                .anyMatch(
+                        state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
+    }
+
+    private boolean isChangedSince(IndexRecord record) {
+        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(record.id()));
+        return entry == null || entry.changed().logIndex() > loss.syncedIndex();
+    }
+
+    /// Whether this node had seen the file, or a directory above it, missing before the loss.
+    private boolean isDeleted(IndexRecord record) {
+        for (IndexRecord at = record;
+                at != null && observation.isLost(at.inode());
+                at = index.record(at.diskName().directory())) {
+            if (waiting.hasMissing(at)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isTouched(Stamp stamp) {
+        return isInDoubt(stamp.ctimeNanos());
+    }
+
+    private boolean isInDoubt(long nanos) {
+        return nanos >= loss.sinceNanos() && nanos <= loss.beforeNanos();
     }
 
     /// Removes the record of a missing file that the loss may have taken: its entry or its directory has changed
@@ -180,72 +292,113 @@ final class AfterPowerLoss {
         if (next != null
                 && next.content() instanceof Content.File
                 && record.content() instanceof Content.File
-                && next.stamp().ctimeNanos() > loss.beforeNanos()) {
-            // A program has saved over it after the boot.
+                && (next.stamp().ctimeNanos() > loss.beforeNanos() || isEdit(next))) {
+            // A program has saved over it.
             return;
         }
-        Entry entry = catalog.read(view -> view.entry(record.id()));
-        if (entry == null || entry.changed().logIndex() > loss.syncedIndex() || isDirectoryTouched(record)) {
+        if (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record)) {
             index.remove(record.inode());
             observation.refresh(record.inode());
         }
     }
 
+    private boolean isEdit(Item item) {
+        Diagnosis diagnosis = diagnoses.get(item);
+        return diagnosis != null && diagnosis.fate() == Fate.EDIT;
+    }
+
+    /// Reads the nearest directory that exists.
     private boolean isDirectoryTouched(IndexRecord record) {
+        IndexRecord above = index.record(record.diskName().directory());
         RelativePath path = locations.path(record.diskName());
         try {
-            return path == null || isTouched(folder.stat(path.parent()));
+            return path == null ? above == null || isDirectoryTouched(above) : hasOtherNames(path.parent());
         } catch (IOException unreadable) {
             return true;
         }
     }
 
+    /// Each sync point changes the ctime of a disk's top directory, see [FolderAge].
+    private boolean hasOtherNames(RelativePath directory) throws IOException {
+        Stamp stamp = folder.stat(directory);
+        boolean isTop = directory.isRoot() || MountedDisks.isTop(folder, directory);
+        return stamp != null && isInDoubt(isTop ? stamp.mtimeNanos() : stamp.ctimeNanos());
+    }
+
     private void settle(Item item, @Nullable IndexRecord record) {
-        RelativePath path = locations.path(item.diskName());
-        if (path == null) {
+        Diagnosis diagnosis = diagnoses.get(item);
+        if (diagnosis == null || !settled.add(item)) {
+            // A program has changed it since it was read.
             return;
         }
-        Optional<HistoryRecord> known = revisions.remove(item);
-        Optional<HistoryRecord> revision = known == null ? revision(item, path) : known;
+        IndexRecord base = record == null ? diagnosis.base() : record;
         if (record != null) {
-            if (revision.isEmpty()) {
-                keep(item, record, path);
-            }
-            recordAsOld(item, record.id(), record.isSpare());
-        } else if (revision.isPresent()) {
+            index.put(repaired(item, record, diagnosis.fate()));
+            observation.refresh(item.inode());
+        } else if (diagnosis.fate() == Fate.REPLACED
+                && (base != null || diagnosis.revision().isPresent())) {
             // The loss has brought back a replaced or deleted file, or left a part of a new one.
-            IndexRecord main = index.main(revision.get().entry());
-            recordAsOld(item, revision.get().entry(), main != null && observation.item(main.inode()) != null);
+            EntryId id = diagnosis
+                    .revision()
+                    .map(HistoryRecord::entry)
+                    .orElseGet(() -> Objects.requireNonNull(base).id());
+            IndexRecord main = index.main(id);
+            index.put(item.record(id, Revision.NONE, main != null && observation.item(main.inode()) != null));
+            observation.refresh(item.inode());
         }
     }
 
-    /// A file with an old revision is replaced or removed by the next plan.
-    private void recordAsOld(Item item, EntryId id, boolean isSpare) {
-        index.put(item.record(id, Revision.NONE, isSpare));
-        observation.refresh(item.inode());
+    /// The record by which the next plan proposes the programs' changes to the file, and reverts the rest. A file with
+    /// an old revision is replaced or removed.
+    private IndexRecord repaired(Item item, IndexRecord record, Fate fate) {
+        IndexRecord old = item.record(record.id(), Revision.NONE, record.isSpare());
+        boolean isOwn = waiting.hasName(item) || waiting.hasAttributes(item);
+        IndexRecord base = switch (fate) {
+            case EDIT -> record;
+            case CONFLICT_COPY -> record.holding(record.content(), Revision.NONE);
+            case REPLACED ->
+                isOwn && record.content().equals(item.content())
+                        ? record.with(waiting.hasAttributes(item) ? record.attributes() : item.attributes())
+                        : old;
+        };
+        return base.at(waiting.hasName(item) ? record.diskName() : item.diskName());
     }
 
-    /// Gives content that no revision has a new name: it is proposed as a new file or symlink.
-    private void keep(Item item, IndexRecord record, RelativePath path) {
+    private boolean isWorthKeeping(Item item, IndexRecord base, RelativePath path) {
+        return !item.content().equals(base.content())
+                && switch (item.content()) {
+                    case Content.File file -> file.sizeBytes() > 0;
+                    case Content.Symlink link -> !isRevision(link, base.id(), path, item.stamp());
+                    case Content.Directory() -> false;
+                };
+    }
+
+    /// Copies content that no revision has, and gives it a line in the history of its path. On a worker.
+    private boolean keep(Doubtful file) {
+        Item item = file.item();
+        EntryPath path = new EntryPath(
+                file.path().parent().names().stream()
+                        .map(name -> new EntryPath.Ancestor(EntryId.ROOT, name))
+                        .toList(),
+                file.path().name());
         try {
-            if (item.content() instanceof Content.File file && file.sizeBytes() > 0 && !file.equals(record.content())) {
-                folder.link(path, folder, recovered(path, file.digest()));
-            } else if (item.content() instanceof Content.Symlink link
-                    && !link.equals(record.content())
-                    && !isRevision(link, record.id(), path, item.stamp())) {
-                folder.symlink(link.target(), recovered(path, Digest.of(link.target())));
+            if (!undone.keep(new UndoneFiles.Written(
+                    file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null))) {
+                return false;
             }
-        } catch (IOException refused) {
-            // The content becomes history when the right revision is placed.
+            undone.unsent().add(UndoneLines.encode(new Change.Undone(path, item.content(), item.attributes())));
             log.atWarn()
-                    .addKeyValue("path", path)
+                    .addKeyValue("path", file.path())
+                    .log(
+                            "a file was written just before the power loss and is restored; lockstep log lists what it held");
+            return true;
+        } catch (IOException refused) {
+            log.atWarn()
+                    .addKeyValue("path", file.path())
                     .addKeyValue("cause", refused.toString())
-                    .log("recovered content not linked to a new name");
+                    .log("a file was written just before the power loss, and becomes a conflict copy");
+            return false;
         }
-    }
-
-    private static RelativePath recovered(RelativePath path, Digest digest) {
-        return path.parent().child(Name.of("recovered-" + digest.toString().substring(2, 10)));
     }
 
     private boolean isRevision(Content.Symlink link, EntryId id, RelativePath path, Stamp stamp) {
@@ -293,29 +446,11 @@ final class AfterPowerLoss {
                 : Optional.empty();
     }
 
-    /// Revisions that were committed or superseded since the last sync point, by modification time.
-    private Map<Long, HistoryRecord> recent() {
+    private synchronized RecentRevisions recent() {
         if (recent == null) {
-            Map<Long, HistoryRecord> found = new HashMap<>();
-            catalog.walk(view -> {
-                view.supersededSince(loss.syncedIndex(), RECENT_MAX).forEach(revision -> add(revision, found));
-                FirstInOrder<Entry> changed = new FirstInOrder<>(Comparator.comparing(Entry::changed), RECENT_MAX);
-                view.forEachEntry(entry -> {
-                    if (entry.content() instanceof Content.File
-                            && entry.changed().logIndex() > loss.syncedIndex()) {
-                        changed.add(entry);
-                    }
-                });
-                changed.toList().forEach(entry -> view.latest(entry).ifPresent(revision -> add(revision, found)));
-                return true;
-            });
-            recent = found;
+            recent = RecentRevisions.since(catalog, loss.syncedIndex());
         }
         return recent;
-    }
-
-    private static void add(HistoryRecord revision, Map<Long, HistoryRecord> found) {
-        revision.state().ifPresent(state -> found.put(state.attributes().mtimeNanos(), revision));
     }
 
     /// The newest revision that the file holds: whole, or with its end lost or replaced by zeros.
@@ -336,18 +471,25 @@ final class AfterPowerLoss {
                 .findFirst();
     }
 
-    /// The revisions of the entry and those under the path: the two differ if a program renamed the file over
-    /// another one. If there are none, because a directory was moved since, the modification time identifies the
-    /// revision.
+    /// The revisions of the entry and those under the path: the two differ if a program renamed the file over another
+    /// one. If the entry is unknown, it may be the one that has been moved away from the path, or the one with the
+    /// file's modification time.
     private List<HistoryRecord> revisions(EntryId id, RelativePath path, Stamp stamp) {
         List<HistoryRecord> revisions = new ArrayList<>();
         RelativePath now = catalog.read(view -> view.path(id));
         for (RelativePath one : now == null || now.isRoot() ? Set.of(path) : new LinkedHashSet<>(List.of(now, path))) {
             revisions.addAll(catalog.read(view -> view.history(one, REVISIONS_MAX)));
         }
-        HistoryRecord placed = revisions.isEmpty() ? recent().get(stamp.mtimeNanos()) : null;
-        if (placed != null) {
-            revisions.add(placed);
+        EntryId moved = id.equals(EntryId.ROOT) ? recent().byOldPath().get(path) : null;
+        RelativePath movedTo = moved == null ? null : catalog.read(view -> view.path(moved));
+        if (movedTo != null) {
+            revisions.addAll(catalog.read(view -> view.history(movedTo, REVISIONS_MAX)));
+        }
+        HistoryRecord placed = revisions.isEmpty() || id.equals(EntryId.ROOT)
+                ? recent().byMtime().get(stamp.mtimeNanos())
+                : null;
+        if (placed != null && !revisions.contains(placed)) {
+            revisions.addFirst(placed);
         }
         // No file of this node was placed from a loser.
         revisions.removeIf(revision -> revision.what().isLoser());

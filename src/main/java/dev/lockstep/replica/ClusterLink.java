@@ -9,7 +9,13 @@ import java.util.function.Function;
 
 /// How a replica reaches the cluster.
 ///
-/// @param incarnation of this node, durably counted at this start
+/// @param name        of the cluster, without spaces
+/// @param incarnation counts the starts of this node; it repeats if a disk is restored
 /// @param encoder     makes the command of a proposal
 public record ClusterLink(
-        NodeId node, long incarnation, PeerContents peers, Proposer.Cluster log, Function<Proposal, Bytes> encoder) {}
+        String name,
+        NodeId node,
+        long incarnation,
+        PeerContents peers,
+        Proposer.Cluster log,
+        Function<Proposal, Bytes> encoder) {}

@@ -1,8 +1,8 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.Staging;
+import dev.lockstep.content.WriteRefused;
 import dev.lockstep.materialize.StepResult;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -172,7 +172,9 @@ final class Fetches {
 
     /// Why a fetch has failed, if it will not succeed without a person.
     private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
-        return failure != null && contents.lost().contains(content) ? Optional.of(NOBODY) : LackOfRoom.reason(failure);
+        return failure != null && contents.lost().contains(content)
+                ? Optional.of(NOBODY)
+                : WriteRefused.reason(failure);
     }
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {

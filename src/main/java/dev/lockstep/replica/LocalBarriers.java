@@ -170,6 +170,9 @@ final class LocalBarriers implements TurnTaker {
     }
 
     private boolean isHalted(Inode file) {
+        if (guard.isHaltedForAge()) {
+            return true;
+        }
         Item item = observation.item(file);
         return item == null ? observation.isMissing(file) && guard.isHalted(file) : guard.isKept(item.diskName(), file);
     }
@@ -200,7 +203,11 @@ final class LocalBarriers implements TurnTaker {
                         in(subtree, scans.unreadable().some(Integer.MAX_VALUE)),
                         in(subtree, scans.changing().all())),
                 paths(observation.differing().stream().filter(this::isHalted), subtree)
-                        .map(path -> new Problem(path, "deletions are halted")));
+                        .map(path -> new Problem(
+                                path,
+                                guard.isHaltedForAge()
+                                        ? "the folder was restored to an older state"
+                                        : "deletions are halted")));
     }
 
     private Stream<RelativePath> paths(Stream<Inode> some, Subtree subtree) {

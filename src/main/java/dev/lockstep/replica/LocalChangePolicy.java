@@ -153,6 +153,13 @@ final class LocalChangePolicy implements TurnTaker {
         }
     }
 
+    /// Like [#undo], for files that need no copy because the cluster has had them.
+    void drop(List<Step.ProposedChange> group, Undone then) {
+        background
+                .loop()
+                .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
+    }
+
     /// The file or symlink that a change has written.
     private Optional<Version> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)

@@ -31,7 +31,11 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
                 ? view.entry(agreed.id())
                 : isReachable ? view.child(parent, agreed.diskName().name()) : null);
-        return entry != null && entry.content().equals(agreed.content())
+        // The name may still be that of another file, whose rename was in the same proposal.
+        IndexRecord held = entry == null || !agreed.id().equals(EntryId.ROOT) ? null : index.main(entry.id());
+        return entry != null
+                        && entry.content().equals(agreed.content())
+                        && (held == null || held.inode().equals(agreed.inode()))
                 ? Optional.of(new Outcome.Accepted(entry.id(), entry.revision()))
                 : Optional.empty();
     }

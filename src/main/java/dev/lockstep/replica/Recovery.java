@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// - A kill loses no write, only events: files that were placed since the last sync point are read once more.
 /// - A power loss may tear all writes since the last of the [SyncPoints], which are 5 s apart. Files changed since
 ///   then are read before anything is planned, and [AfterPowerLoss] lets the log win: torn and missing files are
-///   placed again, and bytes that no revision has are kept as `recovered-*`.
+///   placed again, and bytes that no revision has are kept in the history of their path.
 ///
 /// Also gives [DoubtfulFiles] its turn. Owned by the control loop.
 final class Recovery implements TurnTaker {
@@ -66,7 +66,7 @@ final class Recovery implements TurnTaker {
     }
 
     private void after(PowerLoss loss) {
-        proof.doubt(loss.sinceNanos(), loss.beforeNanos());
+        proof.doubt(loss.sinceNanos(), loss.beforeNanos(), loss.syncedIndex());
         afterPowerLoss = repairs.apply(loss);
         isRepaired = false;
     }
@@ -134,7 +134,7 @@ final class Recovery implements TurnTaker {
             damaged.remove(EntryId.ROOT);
             endsNanos = nowNanos + NANOS_MAX;
             afterPowerLoss = null;
-            proof.doubt(0, -1);
+            proof.doubt(0, -1, Long.MAX_VALUE);
             done.complete(null);
         }
         return true;

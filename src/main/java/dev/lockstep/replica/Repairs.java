@@ -27,10 +27,11 @@ public final class Repairs {
     private final DeletionGuard guard;
     private final Backlog backlog;
     private final Rescans rescans;
+    private final OlderDisks older;
     private final Background background;
     private final Executor loop;
 
-    Repairs(SharedState shared, Rescans rescans, Background background) {
+    Repairs(SharedState shared, Rescans rescans, OlderDisks older, Background background) {
         this.index = shared.stores().index();
         this.disks = shared.stores().root().disks();
         this.observation = shared.observation();
@@ -38,6 +39,7 @@ public final class Repairs {
         this.guard = shared.disk().guard();
         this.backlog = shared.backlog();
         this.rescans = rescans;
+        this.older = older;
         this.background = background;
         this.loop = background.loop();
     }
@@ -101,7 +103,14 @@ public final class Repairs {
         });
     }
 
-    /// An administrator wants the missing files back. Without their records, their entries are placed like new ones.
+    /// An administrator wants all nodes to have the files of a folder that is older than its index.
+    public void rollBack() {
+        loop.execute(older::accept);
+        resumeDeletions();
+    }
+
+    /// An administrator wants the missing files back, and an older folder up to date. Without their records, the
+    /// entries of missing files are placed like new ones.
     public void restoreMissing() {
         loop.execute(() -> {
             // Until the comparison has ended, the folder does not count as complete.
@@ -114,6 +123,7 @@ public final class Repairs {
         if (records.step()) {
             loop.execute(() -> forget(records));
         } else {
+            older.restore();
             rescans.findDifferences();
             scans.folder();
         }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ownersUnset     users and groups that this node could not set, for people; empty if there are none
 /// @param deletionsHalted why no deletion is proposed, null if they are
 /// @param missing         number of missing entries, if that is the reason; else 0
+/// @param isOlder         whether the reason is a disk that is older than the index; then no change is proposed
 /// @param isFirstScanDone whether the whole folder was scanned since the start
 public record ReplicaStatus(
         long handledIndex,
@@ -39,6 +40,7 @@ public record ReplicaStatus(
         String ownersUnset,
         @Nullable String deletionsHalted,
         long missing,
+        boolean isOlder,
         boolean isFirstScanDone,
         long entries) {
     public ReplicaStatus {

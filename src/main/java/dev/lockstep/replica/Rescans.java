@@ -5,6 +5,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.owners.Owners;
 import dev.lockstep.scan.Background;
 import dev.lockstep.scan.DeletionGuard;
+import dev.lockstep.scan.FolderRules;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Scans;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class Rescans implements TurnTaker {
     private final Observation observation;
     private final Scans scans;
     private final DeletionGuard guard;
+    private final FolderRules rules;
     private final Owners owners;
     private final Backlog backlog;
     private final Recovery recovery;
@@ -39,6 +41,7 @@ final class Rescans implements TurnTaker {
         this.observation = shared.observation();
         this.scans = shared.scans();
         this.guard = shared.disk().guard();
+        this.rules = shared.disk().rules();
         this.owners = shared.disk().owners();
         this.backlog = shared.backlog();
         this.recovery = recovery;
@@ -100,6 +103,7 @@ final class Rescans implements TurnTaker {
         if (nextNanos != 0 && nowNanos - nextNanos > 0) {
             nextNanos = 0;
             begunNanos = nowNanos;
+            boolean _ = rules.read();
             scans.folder();
         } else if (!scans.isWalking() && backlog.isComplete()) {
             isFirstDone = true;

@@ -1,7 +1,6 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.InlineContents;
 import dev.lockstep.failpoint.FailPoint;
 import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.FolderRoot;
@@ -10,6 +9,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.scan.Background;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,25 +19,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checkpoints of the folder, called sync points: log indexes up to which this node no longer needs the log. Every
 /// content that came with a commit up to there is in the folder, staged or in the history, and one sync of the file
 /// systems has made them, the folder index and the catalog durable. The log is truncated only up to a sync point.
-/// Owned by the control loop; a worker writes and syncs.
+/// Each one also writes the [FolderAge] and the [WaitingChanges]. Owned by the control loop; a worker writes and syncs.
 final class SyncPoints implements TurnTaker {
     /// Interval of sync points while anything depends on the log.
     private static final long EVERY_NANOS = 5_000_000_000L;
+    /// Their interval while new local changes cannot be committed: only this disk has them.
+    private static final long STALLED_NANOS = 1_000_000_000L;
     private static final Logger log = LoggerFactory.getLogger(SyncPoints.class);
 
     private final FolderRoot folder;
     private final Durability durability;
     private final FolderIndex index;
     private final ContentStore contents;
-    private final InlineContents inline;
+    private final Notes notes;
     private final Backlog backlog;
     private final BooleanSupplier isRecovered;
     private final Background background;
@@ -45,12 +48,27 @@ final class SyncPoints implements TurnTaker {
     private final LongSupplier clock;
     private final List<Request> requests = new ArrayList<>();
     private final Set<Digest> released = new LinkedHashSet<>();
-    private LongConsumer onSynced = logIndex -> {};
+    private Consumer<SyncPoint> onSynced = _ -> {};
+    private BooleanSupplier isStalled = () -> false;
     private long syncedIndex;
     private long syncedWrites;
     private long lastNanos;
     private boolean isSyncing;
-    private volatile boolean isFailing;
+    /// Why the last sync failed; null if it did not.
+    private volatile @Nullable String failure;
+
+    /// The notes that a sync point writes beside contents.
+    static final class Notes {
+        private final FolderAge age;
+        private final WaitingChanges waiting;
+        /// The folder had all commits up to here when the last successful sync began.
+        private long placedIndex;
+
+        Notes(FolderAge age, WaitingChanges waiting) {
+            this.age = age;
+            this.waiting = waiting;
+        }
+    }
 
     private record Request(long logIndex, CompletableFuture<Void> done) {}
 
@@ -65,6 +83,7 @@ final class SyncPoints implements TurnTaker {
 
     SyncPoints(
             FolderStores stores,
+            Notes notes,
             Backlog backlog,
             BooleanSupplier isRecovered,
             Background background,
@@ -73,7 +92,7 @@ final class SyncPoints implements TurnTaker {
         this.durability = stores.durability();
         this.index = stores.index();
         this.contents = stores.contents();
-        this.inline = contents.inline();
+        this.notes = notes;
         this.clock = clock;
         this.backlog = backlog;
         this.isRecovered = isRecovered;
@@ -82,16 +101,21 @@ final class SyncPoints implements TurnTaker {
     }
 
     /// @param last    the log index of the last sync point of earlier runs
-    /// @param onPoint receives the log index of each new one, on a worker
-    void continueFrom(long last, LongConsumer onPoint) {
+    /// @param onPoint receives each new one, on a worker
+    void continueFrom(long last, Consumer<SyncPoint> onPoint) {
         syncedIndex = last;
         onSynced = onPoint;
     }
 
-    /// Whether the last sync failed: after a power loss, revisions that were superseded since may be the only
+    /// Why the last sync failed, if it did: after a power loss, revisions that were superseded since may be the only
     /// ones left.
-    boolean isFailing() {
-        return isFailing;
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /// @param stalled whether local changes wait because the cluster does not take them
+    void hurryWhile(BooleanSupplier stalled) {
+        isStalled = stalled;
     }
 
     /// The proposal of a large file is decided. Its private copy is kept until the folder is durable.
@@ -111,16 +135,45 @@ final class SyncPoints implements TurnTaker {
     public void step(long nowNanos) {
         long handledIndex = backlog.handledIndex();
         boolean isAsked = requests.stream().anyMatch(request -> request.logIndex() <= handledIndex);
-        if (mayBegin() && (isAsked || restNanos(nowNanos) == 0)) {
+        if (!mayBegin() || !(isAsked || restNanos(nowNanos) == 0)) {
+            return;
+        }
+        boolean areNotesNew = notes.waiting.write();
+        if (areNotesNew || isAsked || isDirty()) {
             long placed = isAsked ? 0 : backlog.placedIndex();
             begin(placed > syncedIndex ? placed : handledIndex, placed > syncedIndex);
+        } else {
+            lastNanos = clock.getAsLong();
         }
     }
 
     @Override
     public long restNanos(long nowNanos) {
-        boolean isDirty = backlog.handledIndex() > syncedIndex || index.writes() > syncedWrites;
-        return mayBegin() && isDirty ? Math.max(0, lastNanos + EVERY_NANOS - clock.getAsLong()) : NEVER;
+        boolean mayWait = notes.waiting.mayHaveChanged();
+        if (!mayBegin() || !(mayWait || isDirty())) {
+            return NEVER;
+        }
+        long everyNanos = mayWait && failure == null && isStalled.getAsBoolean() ? STALLED_NANOS : EVERY_NANOS;
+        return Math.max(0, lastNanos + everyNanos - clock.getAsLong());
+    }
+
+    /// While changes are stalled, there may be more of them than the scan has read.
+    private boolean isDirty() {
+        return backlog.handledIndex() > syncedIndex || index.writes() > syncedWrites || isStalled.getAsBoolean();
+    }
+
+    /// Makes all writes durable. Call this after the control loop has ended.
+    void end() throws IOException {
+        Map<Long, Long> generations = writeAge();
+        durability.sync();
+        index.notes().setGenerations(generations);
+        notes.age.synced(generations, Math.max(notes.placedIndex, backlog.placedIndex()));
+    }
+
+    private Map<Long, Long> writeAge() {
+        return backlog.isComplete() && index.writes() > syncedWrites
+                ? notes.age.write(backlog.handledIndex(), notes.placedIndex)
+                : Map.of();
     }
 
     private boolean mayBegin() {
@@ -129,14 +182,14 @@ final class SyncPoints implements TurnTaker {
 
     private void begin(long logIndex, boolean isAllPlaced) {
         isSyncing = true;
-        Map<Digest, Bytes> others = inline.between(syncedIndex, logIndex);
+        Map<Digest, Bytes> others = contents.inline().between(syncedIndex, logIndex);
         Map<Digest, Bytes> toStage = new LinkedHashMap<>();
         Set<Digest> carried = isAllPlaced || others.isEmpty()
                 ? Set.of()
-                : inline.between(-1, Long.MAX_VALUE).keySet();
+                : contents.inline().between(-1, Long.MAX_VALUE).keySet();
         for (Digest digest : backlog.awaited(carried)) {
-            Bytes bytes = inline.get(digest);
-            if (bytes != null && inline.placedIn(digest) == null) {
+            Bytes bytes = contents.inline().get(digest);
+            if (bytes != null && contents.inline().placedIn(digest) == null) {
                 toStage.put(digest, bytes);
                 others.remove(digest);
             }
@@ -144,16 +197,27 @@ final class SyncPoints implements TurnTaker {
         released.addAll(contents.takeCopied());
         Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, Set.copyOf(released));
         released.clear();
-        background.run(() -> tryToSync(point), failure -> ended(point, failure));
+        long placedIndex = backlog.placedIndex();
+        Map<Long, Long> generations = writeAge();
+        background.run(() -> tryToSync(point, generations), refusal -> {
+            if (refusal.isEmpty()) {
+                notes.placedIndex = Math.max(notes.placedIndex, placedIndex);
+                notes.age.synced(generations, notes.placedIndex);
+                notes.waiting.synced();
+            }
+            ended(point, refusal);
+        });
     }
 
-    private Optional<IOException> tryToSync(Point point) {
+    private Optional<IOException> tryToSync(Point point, Map<Long, Long> generations) {
         try {
             write(point);
             FailPoint.SYNC_WRITTEN.reach();
+            long beganNanos = clock.getAsLong();
             durability.sync();
             FailPoint.SYNC_DONE.reach();
-            onSynced.accept(point.logIndex());
+            index.notes().setGenerations(generations);
+            onSynced.accept(new SyncPoint(point.logIndex(), Duration.ofNanos(clock.getAsLong() - beganNanos)));
             return Optional.empty();
         } catch (IOException refused) {
             return Optional.of(refused);
@@ -173,29 +237,29 @@ final class SyncPoints implements TurnTaker {
         }
     }
 
-    private void ended(Point point, Optional<IOException> failure) {
+    private void ended(Point point, Optional<IOException> refusal) {
         isSyncing = false;
-        isFailing = failure.isPresent();
+        failure = refusal.map(Throwable::getMessage).orElse(null);
         lastNanos = clock.getAsLong();
-        if (failure.isEmpty()) {
+        if (refusal.isEmpty()) {
             syncedIndex = point.logIndex();
             dropPlaced(point);
-            inline.forgetUpTo(point.logIndex());
+            contents.inline().forgetUpTo(point.logIndex());
             settleReleased(point);
             syncedWrites = point.writes();
             FailPoint.SYNC_RECORDED.pass();
             folder.disks().tidy(folder);
         } else {
             released.addAll(point.released());
-            log.atWarn().addKeyValue("cause", failure.get().toString()).log("sync failed; log truncation postponed");
+            log.atWarn().addKeyValue("cause", refusal.get().toString()).log("sync failed; log truncation postponed");
         }
         requests.removeIf(request -> {
             if (request.logIndex() > point.logIndex()) {
                 return false;
             }
-            boolean _ = failure.isEmpty()
+            boolean _ = refusal.isEmpty()
                     ? request.done().complete(null)
-                    : request.done().completeExceptionally(failure.get());
+                    : request.done().completeExceptionally(refusal.get());
             return true;
         });
     }
@@ -205,7 +269,7 @@ final class SyncPoints implements TurnTaker {
         for (Digest digest : point.toStage().keySet()) {
             // An entry counts as waiting until the plan after the one that placed it.
             try {
-                if (inline.placedIn(digest) != null
+                if (contents.inline().placedIn(digest) != null
                         || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
                     contents.dropStaged(digest);
                 }
@@ -222,9 +286,9 @@ final class SyncPoints implements TurnTaker {
                 if (!waiting.contains(digest)) {
                     contents.settle(digest);
                 }
-            } catch (IOException failure) {
+            } catch (IOException stays) {
                 // It stays staged, where it is found, too.
-                log.atDebug().addKeyValue("cause", failure.toString()).log("private copy not deleted");
+                log.atDebug().addKeyValue("cause", stays.toString()).log("private copy not deleted");
             }
         }
     }

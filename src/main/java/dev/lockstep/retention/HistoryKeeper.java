@@ -53,8 +53,10 @@ public final class HistoryKeeper {
                 parts.catalog(),
                 parts.store(),
                 retention,
-                AwaitedContents.of(parts),
-                replica::isSyncingFailing,
+                new Pruner.Holds(
+                        AwaitedContents.of(parts),
+                        replica::isSyncingFailing,
+                        new LastCopies(parts.self(), parts.servers(), parts.search())),
                 clock,
                 age);
         // A content past its retention is not copied from nodes that have yet to prune it.

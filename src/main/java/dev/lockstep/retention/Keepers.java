@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The servers of which a majority has to hold each content.
 ///
@@ -28,12 +29,17 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 - (int) servers.stream().filter(holders::contains).count();
     }
 
-    /// The servers that answer and lack a content, in an order that is the same on all nodes (rendezvous hashing).
-    List<NodeId> lacking(Digest content, Holders holders) {
+    /// The servers in an order for one content that is the same on all nodes (rendezvous hashing).
+    Stream<NodeId> inOrder(Digest content) {
         return servers.stream()
+                .sorted(Comparator.comparing((NodeId one) -> Digest.of(Bytes.utf8(content + " " + one))));
+    }
+
+    /// The servers that answer and lack a content, [#inOrder].
+    List<NodeId> lacking(Digest content, Holders holders) {
+        return inOrder(content)
                 .filter(one -> !holders.of(content).contains(one)
                         && !holders.unreached().contains(one))
-                .sorted(Comparator.comparing((NodeId one) -> Digest.of(Bytes.utf8(content + " " + one))))
                 .toList();
     }
 

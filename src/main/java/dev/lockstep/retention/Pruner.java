@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. contents older than the [Retention], by default 30 days;
 /// 2. those of least [RetentionRank], until bytes and count fit the retention; it spares those younger than a minute;
-/// 3. more of them, young ones too, until the history takes at most half of the space that is free without it.
+/// 3. more of them, young ones too, until the history takes at most half of the space that is free without it. It
+///    spares the [LastCopies] of each file's last version, unless the log needs their space; a new file waits instead.
 ///
 /// It never removes a content that this node has yet to place. The content of a pending proposal is staged, not
-/// history, for as long as its proposer claims it ([StagedSweep]). No peer is asked, so a pass may remove the last
-/// copy of an old version. Thread-safe.
+/// history, for as long as its proposer claims it ([StagedSweep]). Thread-safe.
 final class Pruner implements Room.Maker {
     /// Younger history stays, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
@@ -44,6 +44,7 @@ final class Pruner implements Room.Maker {
 
     /// The contents that a pass has in memory. It reads the directory again for each further part.
     static final int PART_CONTENTS = 20_000;
+    private static final int ASKED_AT_ONCE = 2048;
     /// While history fills less than this share of its bounds, it accepts copies of all contents.
     private static final double FULL = 0.8;
 
@@ -56,10 +57,22 @@ final class Pruner implements Room.Maker {
     private final ContentStore store;
     private final Supplier<Retention> configured;
     private final AwaitedContents awaited;
+    private final OtherHolders otherHolders;
     private final BooleanSupplier isSyncingFailing;
     private final InstantSource clock;
     private final LongFunction<Duration> age;
     private volatile Last last;
+
+    @FunctionalInterface
+    interface OtherHolders {
+        /// @return those of the contents that no other server is sure to keep
+        Set<Digest> keptHere(List<Digest> contents);
+    }
+
+    /// The reasons for which a content may not be removed.
+    ///
+    /// @param isSyncingFailing whether a power loss may leave only displaced contents
+    record Holds(AwaitedContents awaited, BooleanSupplier isSyncingFailing, OtherHolders otherHolders) {}
 
     /// The state after the last call.
     ///
@@ -86,7 +99,6 @@ final class Pruner implements Room.Maker {
         }
     }
 
-    /// @param isSyncingFailing whether a power loss may leave only displaced contents
     /// @param clock for the worth of contents
     /// @param age how long ago a time of the file system was, in nanoseconds since 1970; whatever the wall clock
     ///     shows now, because contents are deleted by it
@@ -94,15 +106,15 @@ final class Pruner implements Room.Maker {
             Catalog catalog,
             ContentStore store,
             Supplier<Retention> configured,
-            AwaitedContents awaited,
-            BooleanSupplier isSyncingFailing,
+            Holds holds,
             InstantSource clock,
             LongFunction<Duration> age) {
         this.catalog = catalog;
         this.store = store;
         this.configured = configured;
-        this.awaited = awaited;
-        this.isSyncingFailing = isSyncingFailing;
+        this.awaited = holds.awaited();
+        this.otherHolders = holds.otherHolders();
+        this.isSyncingFailing = holds.isSyncingFailing();
         this.clock = clock;
         this.age = age;
         this.last = new Last(new Use(0, 0), configured.get(), new Room(0, 0, 0), RetentionRank.NONE);
@@ -173,6 +185,9 @@ final class Pruner implements Room.Maker {
         private Use spared = new Use(0, 0);
 
         private boolean hasRemoved;
+        /// The part that is being visited.
+        private List<Evictable> visited = List.of();
+        private final Map<Digest, Boolean> lastCopies = new HashMap<>();
 
         /// @param wantedBytes to be free afterwards, in addition to the space that always stays free
         /// @return whether any content was removed
@@ -223,10 +238,28 @@ final class Pruner implements Room.Maker {
                     leastWorth[0] = one.worth();
                     return false;
                 }
-                remove(one.content());
+                if (!isLastCopy(one) || store.isLogAtRisk()) {
+                    remove(one.content());
+                }
                 return true;
             });
             return leastWorth[0];
+        }
+
+        /// Asks the peers about the next candidates, too.
+        private boolean isLastCopy(Evictable one) {
+            Digest content = one.content().digest();
+            if (RetentionRank.isLastVersion(one.worth()) && !lastCopies.containsKey(content)) {
+                List<Digest> next = visited.stream()
+                        .dropWhile(other -> !other.equals(one))
+                        .limit(ASKED_AT_ONCE)
+                        .map(other -> other.content().digest())
+                        .toList();
+                Set<Digest> kept = otherHolders.keptHere(next);
+                lastCopies.clear();
+                next.forEach(other -> lastCopies.put(other, kept.contains(other)));
+            }
+            return RetentionRank.isLastVersion(one.worth()) && lastCopies.getOrDefault(content, false);
         }
 
         /// A content that is too young counts as removed, so that no content of higher worth is removed in its place.
@@ -275,6 +308,7 @@ final class Pruner implements Room.Maker {
             Set<Digest> needed = awaited.among(
                             part.stream().map(one -> one.content().digest()).collect(Collectors.toSet()))
                     .keySet();
+            visited = part;
             for (Evictable one : part) {
                 if (Thread.currentThread().isInterrupted()
                         || (!needed.contains(one.content().digest()) && !visitor.visit(one))) {

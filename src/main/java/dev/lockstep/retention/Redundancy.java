@@ -124,7 +124,7 @@ public final class Redundancy {
     boolean round() throws IOException, InterruptedException {
         Keepers keepers = keepers();
         if (pass == null || !pass.keepers.equals(keepers)) {
-            pass = new Pass(keepers);
+            pass = new Pass(keepers, pass == null);
         }
         return pass.round();
     }
@@ -133,6 +133,8 @@ public final class Redundancy {
     private final class Pass {
         private final Keepers keepers;
         private final boolean isKeeper;
+        private final boolean isAlone;
+        private final long beganNanos = parts.clock().getAsLong();
         private final Shortfall shortfall;
         private final long firstIndex = parts.catalog().appliedIndex();
         /// Old versions that are still in the folder here: a program may overwrite them before they are replaced.
@@ -156,8 +158,10 @@ public final class Redundancy {
 
         private final UnplacedContents current;
 
-        Pass(Keepers keepers) {
+        /// @param isAlone whether only this server counts again: after its start, or when its disk has free space again
+        Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
+            this.isAlone = isAlone;
             this.isKeeper = keepers.servers().contains(parts.self());
             this.current = new UnplacedContents(parts, keepers);
             this.shortfall = new Shortfall(parts.self(), keepers);
@@ -261,9 +265,20 @@ public final class Redundancy {
             boolean isUnreplaced =
                     parts.store().inFolder().isRecorded(line.entry(), file) && !isCurrent(line.entry(), file);
             if (!parts.store().has(file.digest())) {
-                shortfall.add(file, line, nowNanos);
+                addLacking(file, line, nowNanos);
             } else if (isUnreplaced && unreplaced.size() < UNREPLACED_MAX) {
                 unreplaced.put(line.entry(), line);
+            }
+        }
+
+        /// After the restore of a disk, the records of the lost contents arrive again while the node catches up.
+        private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
+            boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
+                    || nowNanos - beganNanos < LASTING_NANOS;
+            if (isAlone && isEarlier) {
+                shortfall.addUnnoticed(file, line, nowNanos);
+            } else {
+                shortfall.add(file, line, nowNanos);
             }
         }
 

@@ -38,6 +38,11 @@ final class RetentionRank {
         return worth;
     }
 
+    /// Whether a content of this worth is the last version before a file was changed or deleted.
+    static boolean isLastVersion(long worth) {
+        return worth >> TIME_BITS >= LAST_VERSION;
+    }
+
     /// Like [#of(Catalog.View, Collection, long)], for any number of contents.
     static WorthTable ofAll(Catalog.View view, long nowMillis) {
         WorthTable worth = new WorthTable();

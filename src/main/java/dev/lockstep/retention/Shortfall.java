@@ -42,6 +42,8 @@ final class Shortfall {
         private int rank;
 
         private boolean hasFailed;
+        /// The other servers may still believe that this node holds it.
+        private boolean isUnnoticed;
 
         private Waiting(Content.File content, HistoryRecord line, long dueNanos) {
             this.content = content;
@@ -81,6 +83,13 @@ final class Shortfall {
         waiting.putIfAbsent(lacking.digest(), new Waiting(lacking, line, nowNanos));
     }
 
+    /// Like [#add], for a content that this node may have lost without the others noticing. If too few servers hold it,
+    /// this node counts and copies it, whoever's turn it is.
+    void addUnnoticed(Content.File lacking, HistoryRecord line, long nowNanos) {
+        add(lacking, line, nowNanos);
+        Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
+    }
+
     /// The contents to ask the nodes for now.
     List<Digest> due(long nowNanos, int limit) {
         return waiting.values().stream()
@@ -103,8 +112,8 @@ final class Shortfall {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.holders = holders.of(content);
         one.hasFailed = false;
-        one.rank =
-                isWanted ? Integer.MIN_VALUE : keepers.lacking(content, holders).indexOf(self);
+        int turn = one.isUnnoticed ? 0 : keepers.lacking(content, holders).indexOf(self);
+        one.rank = isWanted ? Integer.MIN_VALUE : turn;
         one.dueNanos = nowNanos + (FIRST_NANOS << Math.min(one.attempts++, ATTEMPTS_MAX - 1));
         boolean isGone =
                 one.holders.isEmpty() && one.attempts > (holders.unreached().isEmpty() ? 1 : ATTEMPTS_MAX);

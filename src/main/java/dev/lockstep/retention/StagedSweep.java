@@ -1,8 +1,15 @@
 package dev.lockstep.retention;
 
+import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.Command;
+import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.catalog.Session;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.NodeId;
+import dev.lockstep.model.Proposal;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
@@ -18,16 +25,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Moves the staged contents that nobody needs to the history, where the [Pruner] may remove them later. A content
 /// stays staged while this node has yet to place it, or while a member claims it, which a proposer does until its
 /// change is decided, however long that takes. All members are asked every 15 s. A content moves after two rounds
-/// without a claim, or after an hour if a voter does not answer; a silent reader is not waited for. The unclaimed
-/// first bytes of a broken transfer are deleted after ten minutes. One thread runs the rounds.
+/// without a claim, or after an hour if a voter does not answer. A member that does not answer may still count on it,
+/// so its session is revoked first (fencing): its proposals are refused, and it copies their contents again. The
+/// unclaimed first bytes of a broken transfer are deleted after ten minutes. One thread runs the rounds.
 public final class StagedSweep {
     public static final Duration ROUND = Duration.ofSeconds(15);
     /// A node that has just started needs time to read a large file before it claims it again.
@@ -39,11 +49,13 @@ public final class StagedSweep {
     private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
+    private final NodeId self;
+    private final Catalog catalog;
     private final ContentStore store;
     private final ContentSearch search;
     private final FolderReplica replica;
     private final AwaitedContents awaited;
-    private final Supplier<CompletableFuture<Long>> readIndex;
+    private final Log cluster;
     /// For how many rounds in a row nobody has claimed a content.
     private Map<Digest, Idle> idle = Map.of();
     /// Contents that were found to be needed, with an entry that needs them. They cause no further search.
@@ -51,15 +63,26 @@ public final class StagedSweep {
     /// The commit index after the last round: a claim that had ended by then has its commit in the log.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// @param answeredRounds the last of the rounds, in which every voter has answered
-    private record Idle(int rounds, int answeredRounds) {}
+    /// The members that did not answer in the last round, and in the one before.
+    private Set<NodeId> silent = Set.of();
+    private Set<NodeId> silentBefore = Set.of();
 
-    public StagedSweep(Redundancy.Sources parts, Supplier<CompletableFuture<Long>> readIndex) {
+    /// The calls of `Consensus` with the same names.
+    public record Log(Supplier<CompletableFuture<Long>> readIndex, Function<Bytes, CompletableFuture<Long>> propose) {}
+
+    /// @param answeredRounds the last of the rounds, in which every voter has answered
+    private record Idle(int rounds, int answeredRounds) {
+        static final Idle NOT = new Idle(0, 0);
+    }
+
+    public StagedSweep(Redundancy.Sources parts, Log cluster) {
+        this.self = parts.self();
+        this.catalog = parts.catalog();
         this.store = parts.store();
         this.search = parts.search();
         this.replica = parts.replica();
         this.awaited = AwaitedContents.of(parts);
-        this.readIndex = readIndex;
+        this.cluster = cluster;
     }
 
     /// Must be called every [#ROUND]; a failure is logged.
@@ -90,7 +113,8 @@ public final class StagedSweep {
                     idleOf(staged, since -> since.answeredRounds() > 1 || since.rounds() > UNANSWERED_ROUNDS),
                     idleOf(begun, since -> since.answeredRounds() > BEGUN_ROUNDS));
         }
-        committed = idle.isEmpty() ? new CompletableFuture<>() : readIndex.get();
+        committed =
+                idle.isEmpty() ? new CompletableFuture<>() : cluster.readIndex().get();
     }
 
     private List<Digest> idleOf(List<Digest> contents, Predicate<Idle> isLongEnough) {
@@ -107,11 +131,21 @@ public final class StagedSweep {
         if (all.isEmpty() || !awaited.awaitCatalog()) {
             return;
         }
+        // Before the search: it then finds every commit of the sessions that have ended.
+        List<NodeId> unfenced = Stream.concat(silent.stream(), silentBefore.stream())
+                .filter(node -> session(node).isRevocable())
+                .distinct()
+                .toList();
         needed.putAll(awaited.among(all));
-        for (Digest content : staged) {
-            if (!needed.containsKey(content)) {
-                store.stagedToHistory(content);
+        List<Digest> unneeded =
+                staged.stream().filter(content -> !needed.containsKey(content)).toList();
+        // A reader's copies do not count towards a quorum.
+        if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
+            for (Digest content : unneeded) {
+                store.leases().end(content, () -> store.stagedToHistory(content));
             }
+        } else {
+            unfenced.stream().filter(silent::contains).forEach(this::revoke);
         }
         for (Digest content : begun) {
             if (!needed.containsKey(content)) {
@@ -120,12 +154,29 @@ public final class StagedSweep {
         }
     }
 
+    private Session session(NodeId node) {
+        return catalog.read(view -> view.session(node));
+    }
+
+    /// A later round finds the result in the catalog.
+    private void revoke(NodeId node) {
+        Session open = session(node);
+        if (open.isRevocable()) {
+            var _ = cluster.propose()
+                    .apply(CommandCodec.encode(new Command.Propose(Proposal.revoking(node, open.incarnation()))));
+        }
+    }
+
     private void age(Set<Digest> unneeded) {
-        Holders claimants = search.claimants(unneeded);
+        Set<Digest> unrenewed = store.leases().observe(unneeded);
+        Holders answers = search.claimants(unneeded);
+        Holders claimants = search.withoutSilentReaders(answers);
+        silentBefore = silent;
+        silent = answers.unreached();
         Map<Digest, Idle> next = new HashMap<>();
         for (Digest content : unneeded) {
             if (claimants.of(content).isEmpty()) {
-                Idle before = idle.getOrDefault(content, new Idle(0, 0));
+                Idle before = unrenewed.contains(content) ? idle.getOrDefault(content, Idle.NOT) : Idle.NOT;
                 next.put(
                         content,
                         new Idle(before.rounds() + 1, claimants.isGone(content) ? before.answeredRounds() + 1 : 0));

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /// slow or full (`QuorumWrites`), and only while 128 MiB stay free.
 ///
 /// Every 15 s it asks the servers, and removes a content that both have had for two rounds, or after an hour in which
-/// they lacked nothing. While a server is away it removes nothing, even on a full disk. One thread runs the rounds.
+/// they lacked nothing and no member claimed it. While a server is away it removes nothing, even on a full disk. One
+/// thread runs the rounds.
 public final class WitnessStore implements Room.Maker {
     /// Stay free for the log and small contents, so that a full witness still votes.
     private static final long SPARE_BYTES = 128L << 20;
@@ -40,6 +41,9 @@ public final class WitnessStore implements Room.Maker {
     public interface Servers {
         /// @return those of the contents that each server has now
         Set<Digest> everywhere(List<Digest> contents) throws IOException;
+
+        /// @return those of the contents that a member is about to propose
+        Set<Digest> claimed(List<Digest> contents);
 
         /// Whether each has placed every commit that this node knows.
         boolean lackNothing() throws InterruptedException;
@@ -65,9 +69,10 @@ public final class WitnessStore implements Room.Maker {
         List<Digest> kept = servers.areAnswering() ? store.files().some(CONTENTS_MAX) : List.of();
         Set<Digest> now = servers.everywhere(kept);
         int step = !kept.isEmpty() && servers.lackNothing() ? 1 : 0;
+        Set<Digest> claimed = servers.claimed(kept);
         Map<Digest, Integer> next = new HashMap<>();
         for (Digest content : kept) {
-            int count = rounds.getOrDefault(content, 0) + step;
+            int count = claimed.contains(content) ? 0 : rounds.getOrDefault(content, 0) + step;
             if (count > ROUNDS_MAX || (now.contains(content) && everywhere.contains(content))) {
                 store.dropStaged(content);
                 store.old().remove(content);

@@ -12,6 +12,7 @@ public final class StampProof {
     private final InstantSource wallClock;
     private volatile long doubtedFromNanos;
     private volatile long doubtedToNanos = -1;
+    private volatile long doubtedAfterIndex = Long.MAX_VALUE;
     private volatile long unwatchedFromNanos;
     private volatile long unwatchedToNanos = -1;
 
@@ -23,7 +24,10 @@ public final class StampProof {
 
     /// Has files read again whose ctime is between two times, even if their stamps are unchanged: after a power loss
     /// a file can have its stamp and not its bytes. No files if the second time is before the first.
-    public void doubt(long fromNanos, long toNanos) {
+    ///
+    /// @param afterIndex also those with a revision after this log index, whatever the clock has shown
+    public void doubt(long fromNanos, long toNanos, long afterIndex) {
+        doubtedAfterIndex = afterIndex;
         doubtedFromNanos = fromNanos;
         doubtedToNanos = toNanos;
     }
@@ -39,7 +43,8 @@ public final class StampProof {
     /// tick after the last change. Otherwise a program may have written in the same tick, after the file was read
     /// or placed. Then there is an event, or ctime and mtime are equal, unless the program restored the mtime.
     boolean isProof(IndexRecord record, Stamp stamp, Cause cause) {
-        if (doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos) {
+        if ((doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos)
+                || record.revision().logIndex() > doubtedAfterIndex) {
             return false;
         }
         if (unwatchedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= unwatchedToNanos) {

@@ -4,6 +4,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Escaped;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,7 +93,21 @@ public record Machine(Path proc, String fileNameEncoding) {
         return table + "/" + Integer.toHexString(others) + "/" + number;
     }
 
-    private static String unescape(String text) {
+    /// @return none if they are unknown
+    List<Path> mountPoints() {
+        try {
+            return new String(Files.readAllBytes(proc.resolve("self/mountinfo")), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.split(" "))
+                    .filter(words -> words.length > 4)
+                    .map(words -> Path.of(unescape(words[4])))
+                    .toList();
+        } catch (IOException unknown) {
+            return List.of();
+        }
+    }
+
+    static String unescape(String text) {
         Matcher octal = OCTAL.matcher(text);
         return octal.replaceAll(
                 match -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 8))));

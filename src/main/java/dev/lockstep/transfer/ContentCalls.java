@@ -5,6 +5,7 @@ import dev.lockstep.content.Chunk;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.NeighbouringFiles;
 import dev.lockstep.content.OpenContent;
+import dev.lockstep.content.WriteRefused;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
@@ -195,6 +196,12 @@ final class ContentCalls {
             return stageAnswer(stage, true);
         } catch (TimeoutException working) {
             return stageAnswer(stage, false);
+        } catch (IOException failure) {
+            String refusal = WriteRefused.reason(failure)
+                    .filter(_ -> stage.getReadsRefusal())
+                    .orElseThrow(() -> failure);
+            return Messages.encode(
+                    Wire.StageAnswer.newBuilder().setRefusal(refusal).build());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("stopping", interrupted);

@@ -106,12 +106,11 @@ public final class ContentSearch {
         return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
-    /// Asks all members which of the contents they are about to propose. Older builds count as unreached, readers
-    /// never.
+    /// Asks all members which of the contents they are about to propose. Older builds count as unreached.
     public Holders claimants(Collection<Digest> contents) {
         Set<NodeId> members = new TreeSet<>(others.get());
         members.add(self);
-        return withoutSilentReaders(questions().ask(Transfer.CLAIMS, contents, members, this::timeout));
+        return questions().ask(Transfer.CLAIMS, contents, members, this::timeout);
     }
 
     private Duration timeout(NodeId node) {

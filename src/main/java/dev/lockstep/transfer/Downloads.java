@@ -2,10 +2,10 @@ package dev.lockstep.transfer;
 
 import dev.lockstep.content.Chunk;
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.content.OpenContent;
 import dev.lockstep.content.Receiver;
 import dev.lockstep.content.Reservations;
+import dev.lockstep.content.WriteRefused;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Bytes;
@@ -105,13 +105,24 @@ final class Downloads {
     private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         try {
             try (Pulls.Permit _ = pulls.permit(content)) {
-                if (store.syncIfStaged(content.digest())
-                        || (path.isPresent() && stageGrown(content, path.get(), sources.ranked(holders)))
+                if (store.syncIfStaged(content.digest())) {
+                    return;
+                }
+                store.refused().requireDue(content.digest());
+                if ((path.isPresent() && stageGrown(content, path.get(), sources.ranked(holders)))
                         || stageOwn(content)) {
                     return;
                 }
             }
-            pullFromFirst(content, path, new ArrayDeque<>(sources.of(content, path, holders)));
+            try {
+                pullFromFirst(content, path, new ArrayDeque<>(sources.of(content, path, holders)));
+            } catch (WriteRefused own) {
+                throw own;
+            } catch (IOException nowhere) {
+                // A reader may have the last copy.
+                NodeId reader = sources.readerWith(content).orElseThrow(() -> nowhere);
+                pullFromFirst(content, path, new ArrayDeque<>(List.of(reader)));
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (InterruptedException stopping) {
@@ -150,7 +161,7 @@ final class Downloads {
                 order.addFirst(slow.by);
             } catch (IOException failure) {
                 // A later source may know that the content has holes.
-                last = last instanceof LackOfRoom ? last : failure;
+                last = last instanceof WriteRefused ? last : failure;
             }
         }
         throw last;
@@ -284,15 +295,15 @@ final class Downloads {
     }
 
     /// Copies a content that this node already has, such as an older revision or the original of a copied file.
-    private boolean stageOwn(Content.File content) throws LackOfRoom {
+    private boolean stageOwn(Content.File content) throws WriteRefused {
         try {
             if (!store.has(content.digest())) {
                 return false;
             }
             store.stagePrivately(content);
             return true;
-        } catch (LackOfRoom full) {
-            throw full;
+        } catch (WriteRefused own) {
+            throw own;
         } catch (IOException notAsItShould) {
             return false;
         }

@@ -22,11 +22,11 @@ public final class NoMajority extends IOException {
         this.remediable = remediable;
     }
 
-    /// The voters that lack room, and how much, if a failure is of this kind.
-    public static Optional<String> lackOfRoom(@Nullable Throwable failure) {
+    /// The voters whose disks have refused the content, and why, if a failure is of this kind.
+    public static Optional<String> refusals(@Nullable Throwable failure) {
         if (failure instanceof NoMajority few) {
             return Optional.of(few.remediable).filter(text -> !text.isEmpty());
         }
-        return failure == null ? Optional.empty() : lackOfRoom(failure.getCause());
+        return failure == null ? Optional.empty() : refusals(failure.getCause());
     }
 }

@@ -1,7 +1,7 @@
 package dev.lockstep.transfer;
 
 import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.LackOfRoom;
+import dev.lockstep.content.WriteRefused;
 import dev.lockstep.line.PeerLine;
 import dev.lockstep.line.PeerLines;
 import dev.lockstep.model.Content;
@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The write quorum: chooses the voters that get a content, and decides when it is durable. The near servers are asked
 /// first. This node's private copy, then the far servers, the best first, and then the witness make up for those that
@@ -29,6 +31,8 @@ final class QuorumWrites {
     private static final int SLOW_SECONDS = 10;
 
     private static final int PRIVATE_COPIES_MAX = 16;
+
+    private static final Logger log = LoggerFactory.getLogger(QuorumWrites.class);
 
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
@@ -65,7 +69,9 @@ final class QuorumWrites {
 
     /// Whether this node relies on the copies of a content that peers have staged.
     boolean claims(Digest content) {
-        return underWay.containsKey(content) || store.inFolder().isProposed(content);
+        return underWay.containsKey(content)
+                || store.inFolder().isProposed(content)
+                || store.leases().isClaimed(content);
     }
 
     CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
@@ -82,11 +88,23 @@ final class QuorumWrites {
         underWay.merge(content.digest(), 1, Integer::sum);
         Round round = new Round(content, path, all, near, spare);
         WriteQuorum quorum = round.start();
+        CompletableFuture<Void> ownFile = CompletableFuture.runAsync(() -> syncOwnFile(content), threads.workers());
         // Callers try again at once, perhaps for weeks.
         return quorum.reached()
+                .thenCompose(_ -> ownFile)
                 .exceptionallyComposeAsync(CompletableFuture::failedFuture, threads.afterPause())
                 .whenComplete((_, _) ->
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
+    }
+
+    /// The file in this node's folder is not counted, but it is one more copy that a power loss should leave: programs
+    /// may overwrite those in the other folders.
+    private void syncOwnFile(Content.File content) {
+        try {
+            store.inFolder().syncProposed(content.digest());
+        } catch (IOException gone) {
+            log.atDebug().addKeyValue("cause", gone.toString()).log("the proposed file was not synced");
+        }
     }
 
     /// See [PeerContents#sendingSpeed].
@@ -212,7 +230,7 @@ final class QuorumWrites {
                     }
                     quorum.answered(
                             false,
-                            LackOfRoom.reason(refused)
+                            WriteRefused.reason(refused)
                                     .map(why -> voter + " has " + why)
                                     .orElse(null));
                     return;

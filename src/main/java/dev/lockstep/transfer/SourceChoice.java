@@ -117,6 +117,11 @@ record SourceChoice(
                         .toList());
     }
 
+    /// Another reader that has the content.
+    Optional<NodeId> readerWith(Content.File content) {
+        return holderAmong(content, ranked(readers.get()));
+    }
+
     private Optional<NodeId> holderAmong(Content.File content, List<NodeId> peers) {
         Bytes question = Transfer.some(List.of(content.digest()));
         List<CompletableFuture<Bytes>> answers = peers.stream()

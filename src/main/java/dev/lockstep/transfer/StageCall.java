@@ -1,5 +1,6 @@
 package dev.lockstep.transfer;
 
+import dev.lockstep.content.WriteRefused;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.NodeId;
@@ -21,12 +22,17 @@ record StageCall(PeerLink link, Content.File content, Optional<RelativePath> pat
     ///
     /// @param rates receives the rate at which the peer gets bytes from a far origin, in bytes a second
     void sendTo(NodeId peer, LongConsumer rates) throws IOException {
-        Bytes request = Messages.encode(
-                Transfer.stage(content, path).setOrigin(origin.value()).build());
+        Bytes request = Messages.encode(Transfer.stage(content, path)
+                .setOrigin(origin.value())
+                .setReadsRefusal(true)
+                .build());
         Wire.StageAnswer answer;
         do {
             answer = Messages.decode(
                     Wire.StageAnswer.parser(), Transfer.await(link.call(peer, Transfer.STAGE, request, SILENCE_MAX)));
+            if (!answer.getRefusal().isEmpty()) {
+                throw new WriteRefused(answer.getRefusal());
+            }
             if (answer.getBytesPerSecond() > 0) {
                 rates.accept(answer.getBytesPerSecond());
             }

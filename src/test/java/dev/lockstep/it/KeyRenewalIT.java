@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -79,6 +84,36 @@ final class KeyRenewalIT {
         reader.begin("node");
         reader.awaitLine("may not join with this store");
         assertThat(reader.log()).contains("may not join with this store");
+    }
+
+    /// As Ansible runs a command.
+    @Test
+    void serversThatRenewTheirKeysAtTheSameMomentTakeTurns() throws Exception {
+        servers.startAll();
+        List<Server> all = List.of(servers.server(1), servers.server(2), servers.server(3));
+        List<Callable<Shell.Ended>> renewals = all.stream()
+                .<Callable<Shell.Ended>>map(server -> () -> server.run("renew-key"))
+                .toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Shell.Ended> ended =
+                    threads.invokeAll(renewals).stream().map(Future::resultNow).toList();
+            assertThat(ended)
+                    .anyMatch(one -> one.code() == 0)
+                    .allMatch(one -> one.code() == 0 || one.output().contains("one at a time"));
+        }
+        for (Server server : all) {
+            Await.until(server + " votes", SOON, () -> line(server, server).contains(" votes "));
+            Files.writeString(server.folder().resolve("of " + server), "with the new key");
+            server.done("sync");
+        }
+        Servers.awaitSame(SOON, all.toArray(Server[]::new));
+        for (int i = 0; i < all.size(); i++) {
+            Server next = all.get((i + 1) % all.size());
+            servers.connect(all.get(i), false);
+            Files.writeString(next.folder().resolve("without " + all.get(i)), "any two are a majority");
+            next.done("sync");
+            servers.connect(all.get(i), true);
+        }
     }
 
     private static void renew(Server renewed, Server other, String role) throws Exception {

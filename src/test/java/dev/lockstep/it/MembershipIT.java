@@ -177,6 +177,28 @@ final class MembershipIT {
     }
 
     @Test
+    void cloneOfARunningServerIsRefusedAndToldSo() throws Exception {
+        Path home = three.folder().getParent();
+        Path image = servers.home().resolve("image");
+        three.stop();
+        three.shell("cp -a %s %s".formatted(home, image));
+        three.start("node");
+        Server clone = servers.add();
+        Shell.Ended refused = clone.runAfter(
+                "mount --bind %s %s".formatted(image, home),
+                "node",
+                "--config",
+                three.configuration().toString(),
+                "--listen",
+                clone.address() + ":8001");
+        assertThat(refused.output()).contains("this machine is a clone of server3, which runs at " + three.address());
+        assertThat(refused.code()).isEqualTo(NEEDS_SOMEBODY);
+        assertThat(one.done("members")).contains(three.address()).doesNotContain(clone.address());
+        write(three, "original", "still commits");
+        Servers.awaitSame(SOON, one, two, three);
+    }
+
+    @Test
     void leaderIsRemovedWhileItRuns() throws Exception {
         Server leader = leader();
         List<Server> staying = new ArrayList<>(List.of(one, two, three));

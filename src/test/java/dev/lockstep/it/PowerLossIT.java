@@ -168,7 +168,7 @@ final class PowerLossIT {
     }
 
     /// What was synced and not yet committed when the power went may stand beside what the cluster has agreed on,
-    /// as a conflict copy or a recovered file.
+    /// as a conflict copy or an undone version.
     private void assertNothingLost(String when) throws IOException, InterruptedException {
         Set<String> torn = Set.copyOf(unjudged);
         everTorn.addAll(torn);

@@ -4,24 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.NodeId;
+import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Proposal;
+import dev.lockstep.model.Receipt;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ProposerTest {
+    private static final NodeId NODE = new NodeId("branch");
     private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final List<CompletableFuture<Long>> sent = new ArrayList<>();
     private int windowBytes;
     private final Proposer proposer = new Proposer(
-            new NodeId("branch"),
+            NODE,
             1,
             new Proposer.Cluster(this::send, () -> windowBytes, () -> Proposal.CHANGES_MAX),
             _ -> Bytes.EMPTY,
@@ -34,15 +38,53 @@ final class ProposerTest {
         return sent.getLast();
     }
 
+    @BeforeEach
+    void openSession() {
+        proposer.openSession(() -> 0);
+        assertThat(proposer.answered(Receipt.of(new OperationId(NODE, 1, 1), Bytes.EMPTY)))
+                .isEqualTo(Proposer.Consequence.SESSION_OPENED);
+        sent.clear();
+    }
+
+    private Receipt propose(Bytes command) {
+        Receipt receipt = Receipt.of(proposer.next(), command);
+        proposer.propose(receipt, command);
+        return receipt;
+    }
+
     private void fill() {
         while (proposer.hasRoom()) {
-            proposer.propose(proposer.next(), Bytes.wrap(new byte[proposer.fittingBytes()]));
+            propose(Bytes.wrap(new byte[proposer.fittingBytes()]));
         }
     }
 
     @Test
+    void outcomeOfAnotherProposalWithTheSameIdEndsTheSession() {
+        Receipt own = propose(Bytes.utf8("after the revert"));
+
+        Proposer.Consequence effect = proposer.answered(Receipt.of(own.operation(), Bytes.utf8("before the revert")));
+
+        assertThat(effect).isEqualTo(Proposer.Consequence.SESSION_LOST);
+        assertThat(proposer.hasRoom()).isFalse();
+    }
+
+    @Test
+    void sessionNumberThatAnEarlierRunHasUsedIsNotTaken() {
+        assertThat(proposer.outdated(propose(Bytes.utf8("a change")).operation()))
+                .isEqualTo(Proposer.Consequence.SESSION_LOST);
+        proposer.openSession(() -> 6);
+
+        assertThat(proposer.answered(Receipt.of(new OperationId(NODE, 7, 1), Bytes.utf8("of the earlier run"))))
+                .isEqualTo(Proposer.Consequence.SESSION_LOST);
+        proposer.openSession(() -> 7);
+        assertThat(proposer.answered(Receipt.of(new OperationId(NODE, 8, 1), Bytes.EMPTY)))
+                .isEqualTo(Proposer.Consequence.SESSION_OPENED);
+        assertThat(proposer.next()).isEqualTo(new OperationId(NODE, 8, 2));
+    }
+
+    @Test
     void commitThatIsStillOnItsWayHereIsNotProposedAgain() {
-        proposer.propose(proposer.next(), Bytes.utf8("a change"));
+        propose(Bytes.utf8("a change"));
         sent.getFirst().complete(7L);
 
         for (int minute = 1; minute < 4; minute++) {

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.catalog.Catalog;
 import dev.lockstep.content.Verified;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
@@ -54,13 +55,53 @@ final class AfterPowerLossTest {
         Files.setLastModifiedTime(edited, Files.getLastModifiedTime(other));
 
         solo.startAfterPowerLoss(0);
-        List<String> standing = new ArrayList<>();
-        try (var files = Files.newDirectoryStream(solo.folder, Files::isRegularFile)) {
-            for (Path file : files) {
-                standing.add(Files.readString(file));
-            }
+        assertThat(edited).hasContent("before");
+        assertKept("edited", "nobody knows this");
+    }
+
+    private void assertKept(String path, String text) throws IOException {
+        solo.until(() -> !solo.undone(path).isEmpty());
+        assertThat(solo.undone(path)).containsExactly(SoloFolder.file(text));
+        assertThat(Verified.isWhole(solo.contents(), SoloFolder.file(text))).isTrue();
+    }
+
+    /// @param change is made while no proposal is committed, and is on the disk long before the power is lost
+    @ParameterizedTest
+    @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
+    void workThatWaitedForItsCommitIsNotUndone(String change) throws Exception {
+        Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
+        solo.start();
+        Files.writeString(file, "committed");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        var _ = solo.holdProposals();
+        for (int full = 0; full < 6; full++) {
+            Files.writeString(solo.folder.resolve("other" + full), "fills the window of proposals");
+            var _ = solo.replica().barrier(true);
+            solo.pass(Duration.ofMillis(100));
         }
-        assertThat(standing).contains("before", "nobody knows this");
+        switch (change) {
+            case "edit", "append" -> Files.writeString(file, "edited");
+            case "shorten" -> Files.writeString(file, "commit");
+            case "earlier" -> Files.writeString(file, "earlier");
+            case "replace" ->
+                Files.move(Files.writeString(home.resolve("new"), "edited"), file, StandardCopyOption.ATOMIC_MOVE);
+            case "delete" -> Files.delete(file);
+            default -> Files.move(file, solo.folder.resolve("g"));
+        }
+        var _ = solo.replica().barrier(true);
+        solo.pass(Duration.ofSeconds(3));
+        solo.stop();
+        if (change.equals("append")) {
+            Files.writeString(file, ", and never read", StandardOpenOption.APPEND);
+        }
+        Map<String, String> saved = solo.files();
+        solo.holdProposals().complete(null);
+
+        solo.startAfterPowerLoss(solo.syncedIndex.get());
+
+        assertThat(solo.files()).isEqualTo(saved);
+        assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(saved.size());
     }
 
     /// Comparing a large file with its revisions takes minutes. A node that does not answer meanwhile is killed by
@@ -88,7 +129,8 @@ final class AfterPowerLossTest {
         });
         solo.startAfterPowerLoss(0);
         assertThat(readsInTurn).containsOnly(false);
-        assertThat(solo.files().values()).contains("second", "nobody knows this");
+        assertThat(solo.files()).isEqualTo(Map.of("file", "second"));
+        assertKept("file", "nobody knows this");
     }
 
     /// A program that continues a file that is still short would make a conflict with itself.

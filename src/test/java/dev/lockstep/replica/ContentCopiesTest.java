@@ -70,6 +70,7 @@ final class ContentCopiesTest {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
+        copies.sessionOpened();
         Content.File used = SoloFolder.file("content 0");
         Content.File outdated = SoloFolder.file("content 1");
         copies.add(used, Objects.requireNonNull(solo.recorded("f0")), RelativePath.of("f0"), Optional.empty());
@@ -85,9 +86,31 @@ final class ContentCopiesTest {
     }
 
     @Test
+    void copiesCountOnlyInTheSessionInWhichTheyWereBegun() {
+        ContentCopies copies =
+                new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (_, _, _) -> {});
+        Content.File done = SoloFolder.file("content 0");
+        Content.File underWay = SoloFolder.file("content 1");
+        copies.add(done, Objects.requireNonNull(solo.recorded("f0")), RelativePath.of("f0"), Optional.empty());
+        copies.add(underWay, Objects.requireNonNull(solo.recorded("f1")), RelativePath.of("f1"), Optional.empty());
+        assertThat(begun).as("without a session").isEmpty();
+        copies.sessionOpened();
+        begun.getFirst().complete(null);
+
+        copies.sessionLost();
+        begun.getLast().complete(null);
+
+        assertThat(List.of(done, underWay)).noneMatch(copies::isCopied);
+        copies.sessionOpened();
+        begun.get(2).complete(null);
+        assertThat(copies.isCopied(underWay)).isTrue();
+    }
+
+    @Test
     void manyContentsAreCopiedAFewAtATime() {
         ContentCopies copies = new ContentCopies(
                 new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (file, path, failure) -> ended.add(path));
+        copies.sessionOpened();
         for (int file = 0; file < FILES; file++) {
             copies.add(
                     SoloFolder.file("content " + file),

@@ -154,7 +154,7 @@ final class PrecedenceTest {
     @Test
     void linesOfAReaderThatIsCutOffSurviveAKillAndAreSentOnce() throws Exception {
         SoloFolder node = reader();
-        var _ = node.holdProposals();
+        var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
         for (int i = 0; i < count; i++) {
             Files.writeString(node.folder.resolve("upload" + i), "text " + i);
@@ -167,7 +167,7 @@ final class PrecedenceTest {
         node.until(() -> node.files().isEmpty());
 
         node.stop();
-        node.holdProposals().complete(null);
+        node.holdAllProposals().complete(null);
         node.startAfterKill();
 
         node.untilAsserted(() -> assertThat(versions(node, "upload0")).containsExactly("again", "text 0"));
@@ -182,10 +182,14 @@ final class PrecedenceTest {
     @Test
     void lineThatWasCommittedJustBeforeAKillIsNotRepeated() throws Exception {
         SoloFolder node = reader();
-        CompletableFuture<Void> commit = node.holdProposals();
+        Files.writeString(node.folder.resolve("opens-the-session"), "first");
+        node.awaitSettled();
+        node.until(() -> !versions(node, "opens-the-session").isEmpty());
+        int before = node.proposals();
+        CompletableFuture<Void> commit = node.holdAllProposals();
         Files.writeString(node.folder.resolve("upload"), "text");
         var _ = node.replica().barrier(true);
-        node.until(() -> node.files().isEmpty() && node.proposals() > 0);
+        node.until(() -> node.files().isEmpty() && node.proposals() > before);
         node.isLogCut = true;
         commit.complete(null);
         node.until(() -> !versions(node, "upload").isEmpty());

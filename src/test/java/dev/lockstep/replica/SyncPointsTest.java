@@ -127,8 +127,8 @@ final class SyncPointsTest {
         inline.placed(digest, solo.index.byContent(digest, 1).getFirst().inode());
         DirtySet dirty = new DirtySet();
         HeapBounds bounds = new HeapBounds(solo.index.openWorkspace(), 8192, 8192);
-        Backlog backlog = new Backlog(
-                solo.catalog, solo.index, new Observation(solo.index, dirty.files(), bounds), dirty, System::nanoTime);
+        Observation observation = new Observation(solo.index, dirty.files(), bounds);
+        Backlog backlog = new Backlog(solo.catalog, solo.index, observation, dirty, System::nanoTime);
         backlog.found(new Differences.Page(List.of(), List.of(), List.of(), true));
         backlog.touched(Set.of(solo.index.byContent(digest, 1).getFirst().id()), 1, Optional.empty());
         backlog.handled(1);
@@ -142,7 +142,9 @@ final class SyncPointsTest {
                     solo.contents(),
                     new UndoneFiles(root, root, solo.contents(), InstantSource.system()),
                     new Durability(List.of(root), System::nanoTime, () -> {}, solo.lostWrites::set));
-            SyncPoints points = new SyncPoints(stores, backlog, () -> true, here, System::nanoTime);
+            SyncPoints.Notes notes = new SyncPoints.Notes(
+                    new FolderAge(stores, "solo", SoloFolder.SELF), new WaitingChanges(solo.index, observation));
+            SyncPoints points = new SyncPoints(stores, notes, backlog, () -> true, here, System::nanoTime);
             CompletableFuture<Void> done = points.request(1);
 
             points.step(System.nanoTime());

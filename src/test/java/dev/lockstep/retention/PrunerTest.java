@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -51,6 +52,7 @@ final class PrunerTest {
     private RocksIndexStore index;
     private ContentStore store;
     private boolean isSyncingFailing;
+    private boolean isOnlyHolder;
     private Duration later = SOON;
     private LongFunction<Duration> age = sinceNanos ->
             Duration.between(Instant.EPOCH.plusNanos(sinceNanos), Instant.now().plus(later));
@@ -88,8 +90,10 @@ final class PrunerTest {
                 edited.catalog,
                 store,
                 () -> retention,
-                new AwaitedContents(edited.catalog, store.inFolder(), () -> compared),
-                () -> isSyncingFailing,
+                new Pruner.Holds(
+                        new AwaitedContents(edited.catalog, store.inFolder(), () -> compared),
+                        () -> isSyncingFailing,
+                        contents -> isOnlyHolder ? Set.copyOf(contents) : Set.of()),
                 () -> Instant.now().plus(later),
                 sinceNanos -> age.apply(sinceNanos));
         store.makesRoom(pruner);
@@ -332,6 +336,18 @@ final class PrunerTest {
         store.dropStaged(Digest.of(large));
         change("later", 5);
         assertThat(kept("later", 5)).hasSize(5);
+    }
+
+    @Test
+    void lastCopyOfTheLastVersionIsNotPrunedForANewFile() throws IOException {
+        isOnlyHolder = true;
+        change("file", 20);
+        disk.sizeBytes = 23 * BLOCK;
+        pruner(ALL);
+
+        assertThatThrownBy(() -> receive(Bytes.utf8("n".repeat(21 * BLOCK)))).isInstanceOf(LackOfRoom.class);
+
+        assertThat(kept("file", 20)).hasSize(1);
     }
 
     @Test

@@ -61,6 +61,17 @@ final class ShortfallTest {
         assertThat(shortfall.knownIndex()).isEqualTo(Long.MAX_VALUE);
     }
 
+    @Test
+    void serverThatHasPrunedAContentCountsAndCopiesItWhoeverIsFirst() {
+        for (NodeId self : List.of(ONE, TWO)) {
+            Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
+            shortfall.addUnnoticed(CONTENT, LINE, 0);
+            shortfall.answered(DIGEST, held(List.of(THREE), List.of()), false, 0);
+            assertThat(shortfall.few()).isOne();
+            assertThat(shortfall.mine(10)).hasSize(1);
+        }
+    }
+
     private static int questions(Holders answer) {
         Shortfall shortfall = lacking(ONE, Optional.empty());
         int asked = 0;

@@ -27,6 +27,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     private boolean areAnswering = true;
     private boolean lackNothing;
     private boolean haveIt;
+    private boolean isClaimed;
 
     @BeforeEach
     void receive(@TempDir Path home) throws IOException {
@@ -75,6 +76,19 @@ final class WitnessStoreTest implements WitnessStore.Servers {
         areAnswering = true;
         assertThat(isKeptAfter(1)).isTrue();
         assertThat(isKeptAfter(1)).isFalse();
+    }
+
+    @Override
+    public Set<Digest> claimed(List<Digest> contents) {
+        return isClaimed ? Set.copyOf(contents) : Set.of();
+    }
+
+    @Test
+    void claimedContentStays() throws Exception {
+        lackNothing = true;
+        isClaimed = true;
+
+        assertThat(isKeptAfter(2 * WitnessStore.ROUNDS_MAX)).isTrue();
     }
 
     @Test

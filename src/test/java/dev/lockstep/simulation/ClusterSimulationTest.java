@@ -147,6 +147,17 @@ final class ClusterSimulationTest {
         assertThat(Soak.run(1, FIXED / 5, ScriptWriter::ofOneWriter)).isEmpty();
     }
 
+    /// A machine gets an image of its folder, or of folder and state directory, back.
+    @Test
+    void restoredDiskChangesNothingInTheCluster() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 2, Mishaps::restoreChangesNothing)).isEmpty();
+    }
+
+    @Test
+    void workOnAServerThatIsCutOffSurvivesAPowerLoss() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 2, Mishaps::workOutlastsPowerLoss)).isEmpty();
+    }
+
     @Test
     void theSameSeedBringsTheSameRunBack() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);

@@ -40,24 +40,10 @@ final class DurablePlane {
     }
 
     void note(Inode inode) {
-        long mtimeNanos = inode.mtimeNanos;
-        long ctimeNanos = inode.ctimeNanos;
-        int mode = inode.mode;
-        int owner = inode.owner;
-        int group = inode.group;
-        String lists = inode.lists;
-        int links = inode.links;
-        Dentry self = inode.self;
+        Runnable attributes = inode.attributesNow();
         int writes = inode.unsynced.writes();
         journal.note(() -> {
-            inode.mtimeNanos = mtimeNanos;
-            inode.ctimeNanos = ctimeNanos;
-            inode.mode = mode;
-            inode.owner = owner;
-            inode.group = group;
-            inode.lists = lists;
-            inode.links = links;
-            inode.self = self;
+            attributes.run();
             inode.unsynced.keep(writes);
         });
     }
@@ -112,6 +98,10 @@ final class DurablePlane {
         boolean isWritten = !isFailing;
         isFailing = false;
         return isWritten;
+    }
+
+    boolean isSound() {
+        return !isFailing && lost.isEmpty();
     }
 
     /// What is written until everything is synced again gets lost.

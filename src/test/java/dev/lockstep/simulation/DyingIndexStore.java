@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.index.IndexStore;
 import dev.lockstep.index.IndexStore.Write;
 import dev.lockstep.model.RelativePath;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ final class DyingIndexStore implements IndexStore {
     public void write(List<Write> writes) {
         process.changes("index", RelativePath.ROOT);
         records.write(writes);
+    }
+
+    @Override
+    public void sync() throws IOException {
+        records.sync();
     }
 
     @Override

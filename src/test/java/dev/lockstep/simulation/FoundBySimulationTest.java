@@ -1051,4 +1051,93 @@ final class FoundBySimulationTest {
         acts(4641.729, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
         assertHolds(new Setting(100173, 3, 1, false, 4, 2000000, true, true, false, true));
     }
+
+    @Test
+    void syncWaitsForAnEditWhoseFormerPathHasBecomeADirectory() {
+        acts(846.144, 1, new UserStep.MakeDirectories(at("a")), 0);
+        acts(846.144, 1, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
+        acts(846.722, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 12);
+        acts(847.604, 1, new UserStep.MakeDirectories(at("a")), 0);
+        acts(847.604, 1, new UserStep.Rename(at("t"), at("a/a"), RenameMode.NO_REPLACE), 18);
+        acts(3411.275, 1, new UserStep.Write(1, 4, 2), 16);
+        acts(3411.275, 1, new UserStep.Close(1), 2);
+        acts(3411.868, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 4);
+        acts(3412.697, 1, new UserStep.MakeDirectories(at("a")), 4);
+        acts(3412.697, 1, new UserStep.Rename(at("t"), at("a/a"), RenameMode.NO_REPLACE), 0);
+        happens(7902.706, new Happening.Gathers(1, 746509));
+        assertHolds(new Setting(7006254, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true));
+    }
+
+    /// One server had no room for the file, and the other holder prunes its history.
+    @Test
+    void lastCopyOfADeletedFileIsNotPruned() {
+        acts(6754.922, 3, new UserStep.Open(8, at("~a"), UserStep.Opening.TRUNCATE), 12);
+        acts(6754.922, 3, new UserStep.Write(8, 10, 4500), 0);
+        acts(6755.537, 3, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 7);
+        happens(6784.486, new Happening.DiskFills(3, 63496));
+        acts(8744.715, 1, new UserStep.Open(9000007, at("a"), UserStep.Opening.EXISTING), 2);
+        acts(9081.311, 3, new UserStep.Export(at("a"), 9000009, 1), 0);
+        happens(9576.372, new Happening.LeaderChanges(1));
+        acts(9634.915, 3, new UserStep.Open(9000010, at("a"), UserStep.Opening.APPEND), 0);
+        acts(9634.915, 3, new UserStep.Write(9000010, 9000011, 1), 24);
+        acts(9649.040, 1, new UserStep.Open(9000012, at("a"), UserStep.Opening.APPEND), 0);
+        acts(9649.040, 1, new UserStep.Write(9000012, 9000013, 1), 11);
+        happens(9932.185, new Happening.Killed(1, 33));
+        happens(9982.185, new Happening.Started(1));
+        acts(10017.021, 1, new UserStep.WriteBack(9000007, 9000008), 0);
+        acts(10971.821, 1, new UserStep.Open(9, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(10971.821, 1, new UserStep.Write(9, 11, 4500), 7);
+        acts(12426.151, 1, new UserStep.Close(9), 0);
+        acts(13462.705, 2, new UserStep.RemoveTree(at("a")), 0);
+        acts(13732.755, 3, new UserStep.Open(16, at("a"), UserStep.Opening.TRUNCATE), 0);
+        happens(13739.122, new Happening.DiskFills(1, 10868));
+        acts(15603.196, 3, new UserStep.Write(16, 22, 4500), 0);
+        assertHolds(new Setting(601020, 3, 1000000, false, 3, 2000000, true, true, false, true, false));
+    }
+
+    /// After a power loss, programs write into the copies on both other servers before their nodes run.
+    @Test
+    void originSyncsItsFileBeforeTheCommit() {
+        happens(288.794, new Happening.PowerLost(1, 6));
+        acts(325.087, 2, new UserStep.Open(9000004, at("a"), UserStep.Opening.APPEND), 0);
+        acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
+        acts(325.087, 2, new UserStep.Close(9000004), 4);
+        happens(338.794, new Happening.Started(1));
+        happens(911.073, new Happening.PowerLostEverywhere());
+        acts(943.483, 1, new UserStep.Export(at("a"), 9000011, 1), 0);
+        acts(943.483, 3, new UserStep.Open(9000012, at("a"), UserStep.Opening.APPEND), 17);
+        acts(943.483, 3, new UserStep.Write(9000012, 9000013, 1), 25);
+        happens(961.073, new Happening.Started(1));
+        happens(961.073, new Happening.Started(2));
+        happens(1161.328, new Happening.Killed(1, 4));
+        acts(1661.328, 3, new UserStep.Close(9000012), 0);
+        happens(1661.328, new Happening.Started(1));
+        happens(1661.328, new Happening.Started(3));
+        assertHolds(new Setting(324554, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
+
+    @Test
+    void readerForgetsTheRulesThatItHasUndone() {
+        acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
+        acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
+        assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
+    }
+
+    /// The loss has taken the file's record, and the entry has another name by now.
+    @Test
+    void tornFileOfAnEntryThatWasMovedAwayIsNoEdit() {
+        acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
+        acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
+        acts(700.000, 3, new UserStep.Close(1), 0);
+        acts(1634.668, 3, new UserStep.Open(3, at("c"), UserStep.Opening.APPEND), 30);
+        acts(1634.668, 3, new UserStep.Write(3, 7, 4500), 0);
+        acts(1634.668, 1, new UserStep.Open(4, at("~b"), UserStep.Opening.TRUNCATE), 0);
+        acts(1647.079, 1, new UserStep.Rename(at("~b"), at("b"), RenameMode.REPLACE), 3);
+        acts(3553.386, 3, new UserStep.Rename(at("b"), at("c"), RenameMode.EXCHANGE), 0);
+        happens(4959.435, new Happening.PowerLostEverywhere());
+        // The seed decides which bytes the loss leaves.
+        for (long seed = 7016694; seed < 7016694 + 12 * 40; seed += 12) {
+            assertHolds(new Setting(seed, 3, 1000000, false, Long.MAX_VALUE, 2000000, false, false, false, true));
+        }
+    }
 }

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Timeout;
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// The two of [KnownFailuresTest] that come once in about a thousand seeds.
-    private static final Pattern KNOWN = Pattern.compile(
-            "seed \\d+: (node \\d proposes damage as an edit: (\\S*recovered[^;]*|[^;]*sizeBytes=0\\])(; | \\(\\d\\)$))+");
+    /// The one of [KnownFailuresTest] that fresh seeds meet regularly: an emptied file.
+    private static final Pattern KNOWN =
+            Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
 
     @Test
     void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// What holds for files that nodes continue in place: only a file that grew in place is continued, and no program
@@ -22,6 +23,8 @@ final class Growth {
     /// The bytes of each file after the last append by a node.
     private final Map<Inode, byte[]> appended = new HashMap<>();
 
+    /// The size at which an unfinished append by a node began.
+    private final Map<Inode, Integer> begunAt = new HashMap<>();
     /// Files that programs have written bytes to.
     private final Set<Inode> written = new HashSet<>();
 
@@ -43,10 +46,15 @@ final class Growth {
         }
     }
 
+    /// A node begins to append, and may be killed before it has written all.
+    void beginsToAppend(Inode inode) {
+        begunAt.putIfAbsent(inode, inode.bytes.length);
+    }
+
     /// A node has written all that it wanted to append.
-    void appendedByNode(SimulatedMachine machine, Inode inode, int fromBytes) {
+    void appendedByNode(SimulatedMachine machine, Inode inode) {
         appended.put(inode, inode.bytes);
-        if (fromBytes > 0
+        if (Objects.requireNonNull(begunAt.remove(inode)) > 0
                 && Ledger.find(machine.folder(), inode) != null
                 && !isInPlace.getOrDefault(digests.of(inode), true)) {
             simulation.violation("node " + machine.number() + " continues in place what was saved as a new file: "

@@ -61,32 +61,6 @@ final class KnownFailuresTest {
                 "node 4 proposes damage as an edit: .*sizeBytes=0.*");
     }
 
-    @Test
-    void lastCopyOfADeletedFileIsPruned() {
-        acts(6754.922, 3, new UserStep.Open(8, at("~a"), Opening.TRUNCATE), 12);
-        acts(6754.922, 3, new UserStep.Write(8, 10, 4500), 0);
-        acts(6755.537, 3, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 7);
-        happens(6784.486, new Happening.DiskFills(3, 63496));
-        acts(8744.715, 1, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 2);
-        acts(9081.311, 3, new UserStep.Export(at("a"), 9000009, 1), 0);
-        happens(9576.372, new Happening.LeaderChanges(1));
-        acts(9634.915, 3, new UserStep.Open(9000010, at("a"), Opening.APPEND), 0);
-        acts(9634.915, 3, new UserStep.Write(9000010, 9000011, 1), 24);
-        acts(9649.040, 1, new UserStep.Open(9000012, at("a"), Opening.APPEND), 0);
-        acts(9649.040, 1, new UserStep.Write(9000012, 9000013, 1), 11);
-        happens(9932.185, new Happening.Killed(1, 33));
-        happens(9982.185, new Happening.Started(1));
-        acts(10017.021, 1, new UserStep.WriteBack(9000007, 9000008), 0);
-        acts(10971.821, 1, new UserStep.Open(9, at("a"), Opening.TRUNCATE), 0);
-        acts(10971.821, 1, new UserStep.Write(9, 11, 4500), 7);
-        acts(12426.151, 1, new UserStep.Close(9), 0);
-        acts(13462.705, 2, new UserStep.RemoveTree(at("a")), 0);
-        acts(13732.755, 3, new UserStep.Open(16, at("a"), Opening.TRUNCATE), 0);
-        happens(13739.122, new Happening.DiskFills(1, 10868));
-        acts(15603.196, 3, new UserStep.Write(16, 22, 4500), 0);
-        assertShows(new Setting(601020, 3, 1000000, false, 3, 2000000, true, true, false, true, false), "lost: .*");
-    }
-
     /// The file is renamed as an editor's backup while a program has it open, and so becomes a new entry.
     @Test
     void appendedLineIsOnlyInTheHistory() {
@@ -101,32 +75,6 @@ final class KnownFailuresTest {
         assertShows(
                 new Setting(307781, 4, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, false),
                 "lost: an appended line that the next writer had not read.*");
-    }
-
-    /// The power takes the origin's file, which was not synced, and programs write into both others before their nodes
-    /// run.
-    @Test
-    void currentContentIsOverwrittenOnAllItsHolders() {
-        happens(288.794, new Happening.PowerLost(1, 6));
-        acts(325.087, 2, new UserStep.Open(9000004, at("a"), Opening.APPEND), 0);
-        acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
-        acts(325.087, 2, new UserStep.Close(9000004), 4);
-        happens(338.794, new Happening.Started(1));
-        happens(911.073, new Happening.PowerLostEverywhere());
-        acts(943.483, 1, new UserStep.Export(at("a"), 9000011, 1), 0);
-        acts(943.483, 3, new UserStep.Open(9000012, at("a"), Opening.APPEND), 17);
-        acts(943.483, 3, new UserStep.Write(9000012, 9000013, 1), 25);
-        happens(961.073, new Happening.Started(1));
-        happens(961.073, new Happening.Started(2));
-        happens(1161.328, new Happening.Killed(1, 4));
-        acts(1661.328, 3, new UserStep.Close(9000012), 0);
-        happens(1661.328, new Happening.Started(1));
-        happens(1661.328, new Happening.Started(3));
-        // The conflict copies wait a minute for the lost file, and no longer.
-        acts(90_000, 3, new UserStep.MakeSymlink(at("later"), "nowhere"), 0);
-        assertShows(
-                new Setting(324554, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false),
-                "node \\d (is not settled|has at a: nothing).*");
     }
 
     /// A list is set while another node makes the file a symlink; the next file there inherits it on all nodes but one.

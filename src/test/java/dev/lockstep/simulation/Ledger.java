@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.content.StagedName;
+import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.Stamp;
 import dev.lockstep.model.Bytes;
@@ -42,11 +43,13 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
-    private final Set<Digest> destroyed = new HashSet<>();
+    /// Copies of undone versions that a restore has taken.
+    private final Set<Digest> restoredAway = new HashSet<>();
     /// By machine, contents that came into its folder: in how many files more than programs destroyed.
     private final Map<SimulatedMachine, Map<Digest, Integer>> standing = new HashMap<>();
-    /// Contents that were history somewhere.
-    private final Set<Digest> historic = new HashSet<>();
+    /// Contents that were history somewhere, with those machines.
+    private final Map<Digest, Set<SimulatedMachine>> historic = new HashMap<>();
+    private final Set<SimulatedMachine> restored = new HashSet<>();
     private final Growth growth;
     private int lastNumber;
 
@@ -87,7 +90,7 @@ final class Ledger {
         return new SimulatedDisk.Witness() {
             @Override
             public void destroyed(Inode inode) {
-                destroyed.add(digests.of(inode));
+
                 stands(machine, digests.of(inode), -1);
             }
 
@@ -241,6 +244,28 @@ final class Ledger {
         });
     }
 
+    BeforeLoss beforeRestore(SimulatedMachine machine) {
+        Inode undone = machine.disk().findOrNull(machine.state(), UndoneFiles.DIRECTORY);
+        if (undone != null) {
+            Oracle.eachFile(undone, RelativePath.ROOT, (_, inode) -> restoredAway.add(digests.of(inode)));
+        }
+        return beforeLoss(machine);
+    }
+
+    /// What programs wrote since the image is owed no more, unless it was committed.
+    void restored(BeforeLoss before) {
+        SimulatedMachine machine = before.machine();
+        damaged.values().removeIf(one -> one.machine() == machine);
+        lost(before, List.of());
+        newestPlaced.remove(machine);
+        restored.add(machine);
+        Oracle.eachFile(machine.folder(), RelativePath.ROOT, (_, inode) -> {
+            if (inode.kind == Kind.FILE) {
+                written.computeIfAbsent(machine, _ -> new HashSet<>()).add(digests.of(inode));
+            }
+        });
+    }
+
     /// A node goes on: what it ignores now, or ignored once since the loss, is its user's, damaged or not.
     void goesOn(SimulatedMachine machine) {
         if (simulation.hasRules() && !damaged.isEmpty()) {
@@ -279,7 +304,7 @@ final class Ledger {
     void committed(long logIndex) {
         simulation.proposal(logIndex).ifPresent(proposal -> {
             SimulatedMachine machine = simulation.machineOf(proposal.operation().node());
-            if (proposal.operation().incarnation() == machine.incarnation()) {
+            if (machine.sessions().contains(proposal.operation().incarnation())) {
                 proposal.changes().forEach(change -> requireNoDamage(machine, change));
             }
         });
@@ -411,7 +436,8 @@ final class Ledger {
 
     private void noteHistory(SimulatedMachine machine, SimulatedFolderRoot to, RelativePath target) {
         if (target.parent().equals(HISTORY)) {
-            historic.add(digests.of(machine.disk().there(to.top(), target)));
+            historic.computeIfAbsent(digests.of(machine.disk().there(to.top(), target)), _ -> new HashSet<>())
+                    .add(machine);
         }
     }
 
@@ -441,11 +467,18 @@ final class Ledger {
     }
 
     /// Whether a content stood on every node, and programs destroyed it on every node before any held it as
-    /// history: nobody is asked before a program writes into its own file.
+    /// history: nobody is asked before a program writes into its own file. A restore of the other holder has the
+    /// same effect, until the content is copied again.
     boolean isDestroyedEverywhere(Digest digest) {
-        return !historic.contains(digest)
-                && simulation.machines().stream()
-                        .allMatch(machine -> machine.isWitness() || isDestroyedAt(machine, digest));
+        List<SimulatedMachine> servers = simulation.machines().stream()
+                .filter(machine -> !machine.isWitness())
+                .toList();
+        return restored.containsAll(historic.getOrDefault(digest, Set.of()))
+                && servers.stream().anyMatch(machine -> isDestroyedAt(machine, digest))
+                && servers.stream()
+                        .allMatch(machine -> isDestroyedAt(machine, digest)
+                                || restored.contains(machine)
+                                || (!restored.isEmpty() && !wasInFolder(machine, digest)));
     }
 
     private boolean isDestroyedAt(SimulatedMachine machine, Digest digest) {
@@ -457,11 +490,13 @@ final class Ledger {
         return List.copyOf(placed);
     }
 
-    /// What a power loss took out of a folder after it was committed, and no program destroyed elsewhere.
+    /// What a power loss or a restore took out of a folder after it was committed.
     List<Owed> committedBeforeLoss() {
-        return committedBeforeLoss.stream()
-                .filter(one -> !destroyed.contains(one.digest()))
-                .toList();
+        return List.copyOf(committedBeforeLoss);
+    }
+
+    boolean isRestoredAway(Digest digest) {
+        return restoredAway.contains(digest);
     }
 
     boolean isWritten(Digest digest) {

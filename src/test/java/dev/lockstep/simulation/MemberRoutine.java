@@ -110,8 +110,17 @@ final class MemberRoutine {
         then(new Happening.Healed());
     }
 
-    /// The founders leave one after the other, and newcomers may take their places.
+    /// The founders leave one after the other, and newcomers may take their places. Or all leave at once, as by
+    /// Ansible.
     private void changeMembers() {
+        if (random.nextInt(4) == 0) {
+            pause(0, 3_000);
+            for (int leaving = 1; leaving <= machines; leaving++) {
+                then(new Happening.Removes(leaving, leaving));
+                pause(0, 20);
+            }
+            return;
+        }
         int last = machines;
         for (int leaving = 1; leaving <= machines && leaving < last; leaving++) {
             if (random.nextBoolean()) {

@@ -1,19 +1,22 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.catalog.Catalog;
-import dev.lockstep.cluster.Departure;
 import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.cluster.RemovalRun;
 import dev.lockstep.cluster.Seats;
 import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberList;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.folder.Kind;
+import dev.lockstep.ignore.IgnoreRules;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Member;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Retention;
+import dev.lockstep.model.StoreId;
 import dev.lockstep.retention.HolderCount;
 import dev.lockstep.simulation.Script.Happening;
 import java.io.IOException;
@@ -29,23 +32,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Administrators who give orders at any moment, and check each answer. For one thread.
 final class Operators {
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
     private static final int ASKED_MAX = 100;
+    private static final int COUNT_SECONDS_MAX = 10;
 
     private final Simulation simulation;
     private final Retention retention;
     /// The contents of files that `sync` has confirmed.
     private final Set<Content.File> confirmed = new LinkedHashSet<>();
 
-    private boolean isRemoving;
+    /// Every version of the ignore rules in the script.
+    private final List<IgnoreRules> rules;
+    private int removals;
+    private boolean isAnyDead;
+    private boolean hasFilled;
 
     Operators(Simulation simulation, Script script) {
         this.simulation = simulation;
+        this.rules = script.lines().stream()
+                .flatMap(line ->
+                        line.happening() instanceof Happening.Acts(int _, UserStep.SaveRules(String text), int _)
+                                ? Stream.of(IgnoreRules.parse(Bytes.utf8(text)))
+                                : Stream.empty())
+                .toList();
         this.retention = script.lines().stream()
                 .<Retention>mapMulti((line, found) -> {
                     if (line.happening() instanceof Happening.BoundsHistory(int versions)) {
@@ -58,6 +74,12 @@ final class Operators {
 
     Retention retention() {
         return retention;
+    }
+
+    /// Whether a full disk may have made a node prune the content: only the last version of each file is sure to stay,
+    /// and only on one server.
+    boolean mayBePruned(Digest content) {
+        return hasFilled && (simulation.hasRestores() || !isWorthMost(content));
     }
 
     private boolean isBounded() {
@@ -96,8 +118,10 @@ final class Operators {
         switch (order) {
             case Happening.Syncs(int machine) -> sync(simulation.machine(machine));
             case Happening.Gathers(int machine, int choice) -> gather(simulation.machine(machine), choice);
-            case Happening.DiskFills(int machine, long freeBytes) ->
+            case Happening.DiskFills(int machine, long freeBytes) -> {
+                hasFilled = true;
                 simulation.machine(machine).room().limit(freeBytes);
+            }
             case Happening.Removes(int at, int machine) ->
                 remove(simulation.machine(at), simulation.machine(machine), this::discard);
             case Happening.RenewsKey(int machine, JoinTerms.Duty duty) ->
@@ -112,7 +136,7 @@ final class Operators {
 
     private void sync(SimulatedMachine machine) {
         SimulatedProcess process = machine.process();
-        if (process == null || machine.isWitness() || machine.isReader() || simulation.hasRules()) {
+        if (process == null || machine.isWitness() || machine.isReader()) {
             return;
         }
         var _ = commit(process, RelativePath.ROOT);
@@ -134,17 +158,23 @@ final class Operators {
                 .toList();
         Map<Ledger.Owed, RelativePath> paths = new LinkedHashMap<>();
         saved.forEach(one -> Optional.ofNullable(Ledger.find(machine.folder(), one.inode()))
-                .filter(path -> path.startsWith(top))
+                .filter(path -> path.startsWith(top) && rules.stream().noneMatch(some -> some.isIgnored(path, false)))
                 .ifPresent(path -> paths.put(one, path)));
         boolean scans = simulation.mayBeUnaware(machine);
         CompletableFuture<Void> passed = new CompletableFuture<>();
         var _ = process.watch()
                 .drain()
                 .thenRun(() -> process.run(() -> {
-                    var _ = process.replica().barrier(top, scans).thenRun(() -> {
-                        confirm(machine, paths);
-                        passed.complete(null);
-                    });
+                    var _ = process.replica()
+                            .barrier(top, scans)
+                            .thenCompose(_ -> process.replica().status())
+                            .thenAccept(status -> {
+                                // The command fails on a folder that is halted.
+                                if (!status.isOlder()) {
+                                    confirm(machine, paths);
+                                    passed.complete(null);
+                                }
+                            });
                 }));
         return passed;
     }
@@ -171,38 +201,40 @@ final class Operators {
     /// @param then takes the machine once it is removed
     private void remove(SimulatedMachine at, SimulatedMachine leaving, Consumer<SimulatedMachine> then) {
         SimulatedProcess process = at.process();
-        if (process != null
-                && !isRemoving
-                && process.members().voters().contains(leaving.member())
-                && !process.members().servers().equals(List.of(leaving.member()))) {
-            var _ = process.consensus()
-                    .readIndex()
-                    .thenAccept(logIndex -> process.run(() -> prepare(process, leaving, logIndex, then, ASKED_MAX)));
+        if (process != null && !isAnyDead && process.members().voters().contains(leaving.member())) {
+            Member member = leaving.member();
+            RemovalRun run = new RemovalRun(
+                    new RemovalRun.Context(
+                            at.member().node(),
+                            process.consensus(),
+                            process.catalog(),
+                            process.upkeep().survey(),
+                            true,
+                            simulation.time()::nowNanos),
+                    new RemovalRun.Order(member, _ -> false, () -> decided(process, leaving), false));
+            AtomicBoolean hasEnded = new AtomicBoolean();
+            removals++;
+            drive(process, run, leaving, hasEnded);
+            awaitRemoval(process, leaving, member, then, hasEnded);
         }
     }
 
     /// As [Members#remove] does, which blocks.
-    private void prepare(
-            SimulatedProcess process,
-            SimulatedMachine leaving,
-            long logIndex,
-            Consumer<SimulatedMachine> then,
-            int left) {
-        Optional<Departure> departure = process.blocking(() -> Departure.survey(
-                process.members(), leaving.member(), logIndex, process.upkeep().survey()));
-        if (left > 0 && departure.map(Departure::isPreparing).orElse(true)) {
-            process.later(ASK_AGAIN, () -> prepare(process, leaving, logIndex, then, left - 1));
-        } else if (departure.isPresent() && departure.get().losses().isEmpty() && !isRemoving) {
-            isRemoving = true;
-            requireMajorityWithout(process, leaving);
-            var _ = process.consensus().change(new MemberChange(leaving.member(), MemberChange.Standing.GONE));
-            awaitRemoval(leaving, then, ASKED_MAX);
-        } else {
-            simulation.tell(leaving, "stays a member", departure.map(Departure::losses));
-        }
+    private void drive(SimulatedProcess process, RemovalRun run, SimulatedMachine leaving, AtomicBoolean hasEnded) {
+        Optional<Duration> pause = process.blocking(() -> {
+                    try {
+                        return run.round();
+                    } catch (IOException refused) {
+                        simulation.tell(leaving, "stays a member", String.valueOf(refused.getMessage()));
+                        return Optional.<Duration>empty();
+                    }
+                })
+                .orElse(Optional.of(ASK_AGAIN));
+        pause.ifPresentOrElse(
+                time -> process.later(time, () -> drive(process, run, leaving, hasEnded)), () -> hasEnded.set(true));
     }
 
-    private void requireMajorityWithout(SimulatedProcess process, SimulatedMachine leaving) {
+    private Optional<StoreId> decided(SimulatedProcess process, SimulatedMachine leaving) {
         List<Member> staying = process.members().voters().stream()
                 .filter(one -> !one.equals(leaving.member()))
                 .toList();
@@ -212,17 +244,28 @@ final class Operators {
         if (heard <= staying.size() / 2) {
             simulation.violation("node " + leaving.number() + " leaves with the majority");
         }
+        return Optional.empty();
     }
 
-    private void awaitRemoval(SimulatedMachine leaving, Consumer<SimulatedMachine> then, int left) {
-        if (!simulation.log().membersAt(simulation.log().lastIndex()).contains(leaving.member())) {
-            simulation.tell(leaving, "is removed", "");
-            then.accept(leaving);
-            isRemoving = false;
-        } else if (left > 0) {
-            simulation.time().after(ASK_AGAIN, () -> awaitRemoval(leaving, then, left - 1));
+    /// A node stops as soon as it is removed.
+    private void awaitRemoval(
+            SimulatedProcess process,
+            SimulatedMachine leaving,
+            Member member,
+            Consumer<SimulatedMachine> then,
+            AtomicBoolean hasEnded) {
+        if (!members().all().contains(member)) {
+            removals--;
+            if (!leaving.isRemoved() && leaving.member().equals(member)) {
+                simulation.tell(leaving, "is removed", "");
+                then.accept(leaving);
+            }
+        } else if (hasEnded.get() || !process.isAlive()) {
+            removals--;
         } else {
-            isRemoving = false;
+            simulation
+                    .time()
+                    .after(Duration.ofMillis(10), () -> awaitRemoval(process, leaving, member, then, hasEnded));
         }
     }
 
@@ -230,15 +273,15 @@ final class Operators {
         Set<Content.File> before = held();
         machine.remove();
         before.removeAll(held());
-        before.removeIf(lost -> isBounded() && !isWorthMost(lost));
+        before.removeIf(lost -> isBounded() && !isWorthMost(lost.digest()));
         before.forEach(
                 lost -> simulation.violation("node " + machine.number() + " leaves with the last copy of " + lost));
     }
 
     private void die(SimulatedMachine machine, int left) {
-        if (mayAnyFail() && !isRemoving) {
+        // The status promises nothing for a cluster that a server is leaving.
+        if (removals == 0 && !isAnyDead && !machine.isRemoved() && mayAnyFail()) {
             discard(machine);
-            isRemoving = true;
             removeDead(machine);
         } else if (left > 0) {
             simulation.time().after(ASK_AGAIN, () -> die(machine, left - 1));
@@ -246,8 +289,8 @@ final class Operators {
     }
 
     private void removeDead(SimulatedMachine dead) {
-        isRemoving = members().all().contains(dead.member());
-        if (isRemoving) {
+        isAnyDead = members().all().contains(dead.member());
+        if (isAnyDead) {
             simulation.machines().stream()
                     .map(SimulatedMachine::process)
                     .filter(Objects::nonNull)
@@ -277,13 +320,16 @@ final class Operators {
     }
 
     /// Whether a content is that of a file, or the last version before it.
-    private boolean isWorthMost(Content.File content) {
+    private boolean isWorthMost(Digest content) {
         return simulation.machines().stream()
                 .anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
                     List<Content> best = new ArrayList<>();
                     view.forEachEntry(entry -> best.add(entry.content()));
                     view.forEachHistory(lines -> lines.getLast().state().ifPresent(state -> best.add(state.content())));
-                    return view.appliedIndex() >= lastChangeIndex() && best.contains(content);
+                    return view.appliedIndex() >= lastChangeIndex()
+                            && best.stream()
+                                    .anyMatch(one -> one instanceof Content.File file
+                                            && file.digest().equals(content));
                 }));
     }
 
@@ -337,6 +383,12 @@ final class Operators {
             if (versions > retention.countMax()) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }
+            // The count begins again two minutes after a removal was refused.
+            for (int left = COUNT_SECONDS_MAX;
+                    left > 0 && !server.upkeep().holders().isComplete();
+                    left--) {
+                simulation.rest();
+            }
             HolderCount count = server.upkeep().holders();
             if (!count.isComplete() || count.few() > 0) {
                 simulation.violation("node " + server.machine().number() + " still counts: " + count);
@@ -345,8 +397,10 @@ final class Operators {
         for (Content.File content : confirmed) {
             long holders =
                     servers.stream().filter(server -> holds(server, content)).count();
-            // Whether a content may be gone is for the oracle to say.
-            boolean isOwed = isBounded() ? isWorthMost(content) : holders > 0 && isNamed(servers.getFirst(), content);
+            boolean isGone = holders == 0
+                    && (simulation.ledger().isDestroyedEverywhere(content.digest()) || mayBePruned(content.digest()));
+            boolean isOwed =
+                    isBounded() ? isWorthMost(content.digest()) : !isGone && isNamed(servers.getFirst(), content);
             if (isOwed && holders <= servers.size() / 2) {
                 simulation.violation("confirmed, but on " + holders + " of " + servers.size() + " servers: " + content);
             }

@@ -16,6 +16,7 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.owners.Owners;
@@ -24,6 +25,7 @@ import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +52,7 @@ final class Oracle {
         simulation.machines().forEach(this::collectKept);
         simulation.machines().forEach(this::requireSettled);
         simulation.machines().forEach(this::requireSameTree);
+        simulation.finalTree().ifPresent(this::requireTree);
         simulation.machines().forEach(this::requireNothingLeft);
         simulation.machines().forEach(this::fetchBases);
         requireNothingLost();
@@ -153,15 +156,21 @@ final class Oracle {
         simulation.rest();
         ReplicaStatus status = asked.join();
         // An ignored entry may have the place of another, which waits where it was.
-        boolean isInTheWay = simulation.hasRules()
-                && status.pending() == 0
-                && status.unreadable().isEmpty()
-                && !status.unplaceable().isEmpty();
-        if (isInTheWay && status.toPlace() > 0) {
+        boolean isInTheWay = simulation.hasRules() && !status.unplaceable().isEmpty();
+        boolean hasOnlyToPlace = status.pending() == 0 && status.unreadable().isEmpty() && status.toPlace() > 0;
+        if (hasOnlyToPlace && (isInTheWay || status.toPlace() <= destroyedEntries(process))) {
             waiting.add(machine);
         } else if (!status.isSettled()) {
             simulation.violation("node " + machine.number() + " is not settled: " + status);
         }
+    }
+
+    /// The number of files whose current content programs have destroyed on every server.
+    private long destroyedEntries(SimulatedProcess process) {
+        return process.catalog().walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE)).stream()
+                .filter(entry -> entry.content() instanceof Content.File file
+                        && simulation.ledger().isDestroyedEverywhere(file.digest()))
+                .count();
     }
 
     private void requireSameTree(SimulatedMachine machine) {
@@ -199,6 +208,22 @@ final class Oracle {
                         "node " + machine.number() + " has at " + path + ": " + have + ", wanted: " + want);
             }
         }
+    }
+
+    Map<RelativePath, String> tree(SimulatedMachine machine) {
+        Map<RelativePath, String> tree = new TreeMap<>();
+        eachFile(machine.folder(), RelativePath.ROOT, (path, inode) -> tree.put(path, text(inode)));
+        return tree;
+    }
+
+    private void requireTree(Map<RelativePath, String> wanted) {
+        Map<RelativePath, String> found = tree(simulation.machines().getFirst());
+        Set<RelativePath> all = new TreeSet<>(wanted.keySet());
+        all.addAll(found.keySet());
+        all.stream()
+                .filter(path -> !Objects.equals(wanted.get(path), found.get(path)))
+                .forEach(path -> simulation.violation(
+                        "undone: " + path + " is " + found.get(path) + ", and was " + wanted.get(path)));
     }
 
     private static IgnoreRules rules(SimulatedMachine machine) {
@@ -274,10 +299,16 @@ final class Oracle {
 
     private void requireNothingLost() {
         Findable findable = new Findable(simulation, simulation.namedPaths());
-        Predicate<Ledger.Owed> isKept =
-                owed -> inFolders.contains(owed.digest()) || findable.has(owed.digest(), owed.kind());
+        Predicate<Ledger.Owed> isKept = owed -> inFolders.contains(owed.digest())
+                || findable.has(owed.digest(), owed.kind())
+                || (committed.contains(owed.digest())
+                        && simulation
+                                .operators()
+                                .filter(one -> one.mayBePruned(owed.digest()))
+                                .isPresent());
         undone.forEach((digest, kind) -> {
-            if (!findable.has(digest, kind)) {
+            // The only copy is on the node that has undone it.
+            if (!findable.has(digest, kind) && !simulation.ledger().isRestoredAway(digest)) {
                 simulation.violation("undone, but not found by its name: " + digest);
             }
         });
@@ -297,7 +328,9 @@ final class Oracle {
             }
         }
         for (Ledger.Owed owed : simulation.ledger().committedBeforeLoss()) {
-            if (simulation.isInJournal(owed.digest()) && !isKept.test(owed)) {
+            if (simulation.isInJournal(owed.digest())
+                    && !isKept.test(owed)
+                    && !simulation.ledger().isDestroyedEverywhere(owed.digest())) {
                 simulation.violation("lost with the power, though it was committed: " + owed);
             }
         }

@@ -7,8 +7,7 @@ import java.util.ListIterator;
 import java.util.Random;
 
 /// Puts power losses into a third of the scripts, and into those programs that sync. Drawn apart from the rest of
-/// the script, which is the same without them, but for clocks: what changed before a loss and what after it is
-/// told apart by time stamps, so there none is set back.
+/// the script, which is the same without them.
 final class PowerLosses {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long BOOT_NANOS = Duration.ofMillis(50).toNanos();
@@ -29,7 +28,7 @@ final class PowerLosses {
         if (random.nextInt(3) > 0) {
             return;
         }
-        lines.removeIf(line -> line.happening() instanceof Happening.ClockSteps(int _, long byNanos) && byNanos < 0);
+
         someSync(lines);
         for (int losses = 1 + random.nextInt(3); losses > 0; losses--) {
             loss(lines, random.nextLong(endNanos + SECOND));

@@ -34,7 +34,10 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         return lines.stream().map(Line::happening).allMatch(one -> switch (one) {
             case Happening.Acts acts ->
                 acts.machine() == LoneWriter.MACHINE && !(acts.step() instanceof UserStep.SaveRules);
-            case Happening.PowerLost _, Happening.DiskFails _, Happening.PowerLostEverywhere _ -> false;
+            case Happening.PowerLost _,
+                    Happening.DiskFails _,
+                    Happening.PowerLostEverywhere _,
+                    Happening.RestoresImage _ -> false;
             default -> true;
         });
     }
@@ -115,6 +118,22 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         record Hears(int machine, boolean tells) implements Happening {}
 
         record ClockSteps(int machine, long byNanos) implements Happening {}
+
+        /// The disks of a machine are synced and copied, as for a snapshot of a virtual machine.
+        record TakesImage(int machine) implements Happening {}
+
+        /// The machine is switched off and gets its image back; its node is not started.
+        ///
+        /// @param isFolderOnly whether the state directory is on another disk, which stays as it is
+        record RestoresImage(int machine, boolean isFolderOnly) implements Happening {}
+
+        /// The node cannot write beyond a size in any file, for another reason than free space.
+        ///
+        /// @param fileBytesMax [Long#MAX_VALUE] ends that
+        record WritesFail(int machine, long fileBytesMax) implements Happening {}
+
+        /// No program works after this, and all folders must end as the one on this machine is now.
+        record IsFinal(int machine) implements Happening {}
 
         /// As `lockstep owners numbers`, repeated until the cluster has agreed.
         record OwnersByNumber() implements Happening {}

@@ -3,8 +3,12 @@ package dev.lockstep.simulation;
 import dev.lockstep.catalog.BuildWithoutJournal;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.catalog.OrderedStore;
+import dev.lockstep.model.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /// A catalog's records in memory; they outlive the process that wrote them. A power loss takes the newest of those
@@ -62,6 +66,25 @@ final class SimulatedCatalogStore implements OrderedStore {
     @Override
     public void flush() {
         journal.commit();
+    }
+
+    /// @return sets all records back to what they are now
+    Runnable image() {
+        Map<Bytes, Bytes> copy = new TreeMap<>();
+        store.records()
+                .scan(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0xff}), (key, value) -> copy.put(key, value) == null);
+        return () -> {
+            try {
+                store.prepareReplacement(records -> {
+                            for (Map.Entry<Bytes, Bytes> record : copy.entrySet()) {
+                                records.put(record.getKey(), record.getValue());
+                            }
+                        })
+                        .run();
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        };
     }
 
     void losePower(RandomGenerator random) {

@@ -60,6 +60,10 @@ final class SimulatedDisk {
         /// Access control lists, see [Stamp#lists]; those of a directory are default lists, which a new one in it
         /// gets.
         String lists = "";
+
+        @Nullable
+        Bytes ageNote;
+
         int links;
         /// How many handles are open, and how many of them may write.
         int handles;
@@ -96,6 +100,25 @@ final class SimulatedDisk {
             String known = kind == Kind.SYMLINK ? "" : null;
             return new Stamp(
                     kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group, known);
+        }
+
+        /// @return sets everything but bytes and children back to what it is now
+        Runnable attributesNow() {
+            Stamp stamp = stamp();
+            String listsNow = lists;
+            Bytes note = ageNote;
+            Dentry name = self;
+            return () -> {
+                mtimeNanos = stamp.mtimeNanos();
+                ctimeNanos = stamp.ctimeNanos();
+                mode = stamp.mode();
+                owner = stamp.owner();
+                group = stamp.group();
+                lists = listsNow;
+                ageNote = note;
+                links = stamp.links();
+                self = name;
+            };
         }
 
         Stamp stampWithLists() {
@@ -550,6 +573,13 @@ final class SimulatedDisk {
     void setLists(Dentry dentry, int mode, String lists) {
         setMode(dentry, mode);
         dentry.inode.lists = lists;
+    }
+
+    void setAgeNote(Inode directory, Bytes text) {
+        durable.begin();
+        durable.note(directory);
+        directory.ageNote = text;
+        directory.ctimeNanos = nowNanos();
     }
 
     void setMtime(Dentry dentry, long mtimeNanos) {

@@ -78,12 +78,14 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
-    public void write(ByteBuffer source, long offset) {
+    public void write(ByteBuffer source, long offset) throws FolderException {
+        process.machine().room().requireWritable(path, offset + source.remaining());
         if (isAppending) {
+            process.ledger().growth().beginsToAppend(dentry.inode);
             // A kill can end a write between two pages.
             append(source, source.remaining() / 2);
             append(source, source.remaining());
-            process.ledger().growth().appendedByNode(process.machine(), dentry.inode, (int) offset);
+            process.ledger().growth().appendedByNode(process.machine(), dentry.inode);
             return;
         }
         process.changes("write", path);
@@ -98,7 +100,7 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
-    public long copyTo(FileHandle target, long bytes) {
+    public long copyTo(FileHandle target, long bytes) throws FolderException {
         long copied = Math.min(bytes, dentry.inode.bytes.length);
         ((SimulatedFileHandle) target).write(ByteBuffer.wrap(dentry.inode.bytes, 0, (int) copied), 0);
         return copied;

@@ -60,6 +60,16 @@ final class SimulatedFolderRoot implements FolderRoot {
     }
 
     @Override
+    public @Nullable Bytes ageNote(RelativePath directory) {
+        return top.ageNote;
+    }
+
+    @Override
+    public void setAgeNote(RelativePath directory, Bytes text) {
+        disk.setAgeNote(top, text);
+    }
+
+    @Override
     public @Nullable Stamp stat(RelativePath path) throws FolderException {
         process.looks("stat", path);
         if (path.isRoot()) {

@@ -55,8 +55,18 @@ final class SimulatedIndexStore implements IndexStore {
         return value == null ? map.remove(key) : map.put(key, value);
     }
 
-    void synced() {
+    @Override
+    public void sync() {
         journal.commit();
+    }
+
+    /// @return sets all records back to what they are now
+    Runnable image() {
+        TreeMap<Bytes, byte[]> copy = new TreeMap<>(map);
+        return () -> {
+            map.clear();
+            map.putAll(copy);
+        };
     }
 
     void losePower(RandomGenerator random) {

@@ -157,6 +157,19 @@ public final class SimulatedLog {
         }
     }
 
+    /// @return sets the log of a node back to what it is now; the node must be stopped then
+    Runnable image(Member member) {
+        Disk disk = disks.computeIfAbsent(member.store(), _ -> new Disk());
+        long knownIndex = disk.knownIndex;
+        long cutUpTo = disk.cutUpTo;
+        Snapshot snapshot = disk.snapshot;
+        return () -> {
+            disk.knownIndex = knownIndex;
+            disk.cutUpTo = cutUpTo;
+            disk.snapshot = snapshot;
+        };
+    }
+
     /// Gives the log of a stopped node to its next store.
     void renew(Member old, Member next) {
         disks.put(next.store(), Objects.requireNonNull(disks.remove(old.store())));
@@ -348,6 +361,12 @@ public final class SimulatedLog {
         boolean isCaughtUp = joining == null || (node != null && node.handedIndex >= lastIndex());
         if (leader == null || !isCaughtUp) {
             time.after(Duration.ofMillis(100), () -> admitWhenCaughtUp(change, joining, done));
+            return;
+        }
+        Optional<String> obstacle =
+                change.obstacle(currentMembers(), listAt(lastIndex()).servers());
+        if (obstacle.isPresent()) {
+            done.completeExceptionally(new IOException(obstacle.get()));
             return;
         }
         configurations.put(lastIndex() + 1, after(change));

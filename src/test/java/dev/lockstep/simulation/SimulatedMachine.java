@@ -9,12 +9,15 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.StoreId;
 import dev.lockstep.replica.PreviousRun;
+import dev.lockstep.replica.SyncPoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,9 @@ final class SimulatedMachine implements InstantSource {
     private @Nullable SimulatedProcess newestProcess;
     private long wallOffsetNanos;
     private long incarnation;
+    /// The sessions that the newest process has asked for.
+    private final Set<Long> sessions = new HashSet<>();
+    private @Nullable MachineImage image;
     private final SimulatedRoom room = new SimulatedRoom(this);
     private boolean isRemoved;
     /// Since when nothing has kept the node from finding and committing what is saved in its folder.
@@ -167,11 +173,12 @@ final class SimulatedMachine implements InstantSource {
     }
 
     long nextIncarnation() {
+        sessions.clear();
         return ++incarnation;
     }
 
-    long incarnation() {
-        return incarnation;
+    Set<Long> sessions() {
+        return sessions;
     }
 
     @Nullable
@@ -185,7 +192,8 @@ final class SimulatedMachine implements InstantSource {
 
     void start() {
         if (!isRunning() && !isRemoved) {
-            if (buildRandom.nextInt(4) == 0) {
+            // Outdated files are told by the journal, which such a build cuts off.
+            if (buildRandom.nextInt(4) == 0 && !simulation.hasRestores()) {
                 catalogStore.wasOfOlderBuild(buildRandom.nextInt(INDEXES_OF_OLDER_BUILD_MAX + 1));
             }
             SimulatedProcess started = new SimulatedProcess(this, simulation);
@@ -202,6 +210,7 @@ final class SimulatedMachine implements InstantSource {
     }
 
     void processEnded() {
+        lastRun.alive(wallNanos());
         process = null;
         soundSinceNanos = Long.MAX_VALUE;
     }
@@ -214,7 +223,7 @@ final class SimulatedMachine implements InstantSource {
     boolean syncAll() {
         boolean isWritten = disk.durable().syncAll();
         if (isWritten) {
-            indexStore.synced();
+            indexStore.sync();
             catalogStore.flush();
         }
         return isWritten;
@@ -232,6 +241,43 @@ final class SimulatedMachine implements InstantSource {
         lastRun.booted(wallNanos());
     }
 
+    void takeImage() {
+        long counted = incarnation;
+        // A disk that has lost bytes gives no image.
+        if (disk.durable().isSound() && syncAll()) {
+            if (isRunning()) {
+                lastRun.alive(wallNanos());
+            }
+            image = new MachineImage(
+                    disk,
+                    List.of(
+                            indexStore.image(),
+                            catalogStore.image(),
+                            lastRun.image(),
+                            simulation.log().image(member),
+                            () -> incarnation = counted));
+        }
+    }
+
+    /// See [Script.Happening.RestoresImage].
+    void restoreImage(boolean isFolderOnly) {
+        MachineImage older = image;
+        if (older == null) {
+            return;
+        }
+        if (process != null) {
+            process.kill();
+        }
+        losePower();
+        Ledger.BeforeLoss before = simulation.ledger().beforeRestore(this);
+        older.restoreFiles();
+        if (!isFolderOnly) {
+            older.restoreStores();
+        }
+        var _ = disk.losePower(powerRandom);
+        simulation.ledger().restored(before);
+    }
+
     /// A run of the node begins.
     ///
     /// @return how the last one ended
@@ -239,8 +285,8 @@ final class SimulatedMachine implements InstantSource {
         return lastRun.begin(wallNanos());
     }
 
-    void syncPoint(long logIndex) {
-        lastRun.synced(logIndex, wallNanos());
+    void syncPoint(SyncPoint point) {
+        lastRun.synced(point.logIndex(), wallNanos() - point.took().toNanos());
     }
 
     SimulatedRunRecord lastRun() {
@@ -271,6 +317,9 @@ final class SimulatedMachine implements InstantSource {
     }
 
     void stepClock(long byNanos) {
+        if (isRunning()) {
+            lastRun.alive(wallNanos());
+        }
         wallOffsetNanos += byNanos;
     }
 

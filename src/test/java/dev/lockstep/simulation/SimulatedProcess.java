@@ -45,6 +45,7 @@ final class SimulatedProcess {
     static final Duration RESCAN_EVERY = Duration.ofSeconds(15);
     private static final Duration CATCH_UP_RETRY = Duration.ofMillis(20);
     private static final Duration READING_TAKES_MAX = Duration.ofMillis(20);
+    private static final Duration ADMINISTRATOR_LOOKS = Duration.ofSeconds(3);
     private static final Duration RESTART_TAKES = Duration.ofMillis(100);
     private static final Duration COMPARING_STARTS_AFTER = Duration.ofMillis(1);
 
@@ -136,6 +137,9 @@ final class SimulatedProcess {
         copies = comparing;
         comparing.passed();
         catchUp(consensus, started);
+        if (simulation.hasRestores()) {
+            restoreIfHalted();
+        }
         upkeep = new SimulatedUpkeep(this, simulation, consensus);
         if (simulation.operators().isPresent()) {
             upkeep.start();
@@ -145,12 +149,18 @@ final class SimulatedProcess {
     private FolderReplica replica(FolderStores stores, Consensus consensus) {
         long clockAtNanos = simulation.time().nowNanos();
         ClusterLink link = new ClusterLink(
+                "simulated",
                 machine.member().node(),
                 machine.nextIncarnation(),
                 transfer(),
                 new Proposer.Cluster(
                         consensus::propose, () -> simulation.hasTwoSites() ? 64 << 10 : 0, () -> Proposal.CHANGES_MAX),
-                proposal -> CommandCodec.encode(new Command.Propose(proposal)));
+                proposal -> {
+                    if (proposal.opensSession()) {
+                        machine.sessions().add(proposal.operation().incarnation());
+                    }
+                    return CommandCodec.encode(new Command.Propose(proposal));
+                });
         return new FolderReplica(
                 machine.isWitness() ? stores.ofWitness() : stores,
                 link,
@@ -172,26 +182,39 @@ final class SimulatedProcess {
         }
     }
 
+    /// As an administrator who sees in the status that the folder is older.
+    private void restoreIfHalted() {
+        later(ADMINISTRATOR_LOOKS, () -> {
+            var _ = replica().status().thenAccept(status -> {
+                if (status.isOlder()) {
+                    simulation.tell(machine, "is halted, and is restored", "");
+                    replica().repairs().restoreMissing();
+                }
+            });
+            restoreIfHalted();
+        });
+    }
+
     /// As a node does at every start.
     private void catchUp(Consensus consensus, FolderReplica started) {
         var _ = consensus
                 .readIndex()
                 .whenComplete((logIndex, failure) -> run(() -> {
                     if (failure == null) {
-                        awaitHandled(logIndex, started);
+                        awaitHandled(logIndex, consensus, started);
                     } else {
                         later(CATCH_UP_RETRY, () -> catchUp(consensus, started));
                     }
                 }));
     }
 
-    private void awaitHandled(long logIndex, FolderReplica started) {
+    private void awaitHandled(long logIndex, Consensus consensus, FolderReplica started) {
         var _ = started.status().thenAccept(status -> {
-            if (status.handledIndex() >= logIndex) {
+            if (consensus.status().appliedIndex() >= logIndex && status.handledIndex() >= logIndex) {
                 started.caughtUp();
                 upkeep().caughtUp(logIndex);
             } else {
-                later(CATCH_UP_RETRY, () -> awaitHandled(logIndex, started));
+                later(CATCH_UP_RETRY, () -> awaitHandled(logIndex, consensus, started));
             }
         });
     }

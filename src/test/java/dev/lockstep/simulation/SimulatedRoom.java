@@ -1,13 +1,15 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FreeSpace;
+import dev.lockstep.linux.Errno;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 
-/// The free space on the disk of a machine. Writes never fail here: a node that takes the spare of its log with a
-/// content that it receives violates a guarantee.
+/// The free space on the disk of a machine. A node that takes the spare of its log with a content that it
+/// receives violates a guarantee. Writes fail only by [Script.Happening.WritesFail].
 final class SimulatedRoom {
     private static final long DISK_BYTES = 1L << 40;
     private static final long SPARE_BYTES = 64L << 20;
@@ -16,6 +18,7 @@ final class SimulatedRoom {
     private final SimulatedMachine machine;
     /// For staged contents that travel beside the log.
     private long limitBytes = UNLIMITED;
+    private long fileBytesMax = Long.MAX_VALUE;
 
     SimulatedRoom(SimulatedMachine machine) {
         this.machine = machine;
@@ -25,7 +28,23 @@ final class SimulatedRoom {
         limitBytes = stagedBytes() + freeBytes;
     }
 
+    void limitFiles(long bytesMax) {
+        fileBytesMax = bytesMax;
+    }
+
+    boolean isRefusing() {
+        return fileBytesMax != Long.MAX_VALUE;
+    }
+
+    /// As the kernel with `RLIMIT_FSIZE`.
+    void requireWritable(RelativePath path, long sizeBytes) throws FolderException {
+        if (sizeBytes > fileBytesMax) {
+            throw FolderException.of(Errno.TOO_LARGE, "write", path);
+        }
+    }
+
     void unlimit() {
+        fileBytesMax = Long.MAX_VALUE;
         limitBytes = UNLIMITED;
     }
 

@@ -13,6 +13,9 @@ final class SimulatedRunRecord {
     private boolean hasBooted;
     private boolean isRecovering;
     private long bootNanos;
+    /// The latest time in the files of the stores.
+    private long lastWriteNanos;
+    private long lossNanos;
     private long syncedIndex;
     private long syncedNanos;
 
@@ -30,12 +33,34 @@ final class SimulatedRunRecord {
     PreviousRun begin(long nowNanos) {
         boolean wasKilled = !isFirst;
         isRecovering |= hasBooted && !isFirst;
-        long beforeNanos = hasBooted ? bootNanos : nowNanos;
+        long afterLastWrite = Math.max(nowNanos, lastWriteNanos + MARGIN.toNanos());
+        long beforeNanos = !hasBooted ? lossNanos : bootNanos > lastWriteNanos ? bootNanos : afterLastWrite;
+        lossNanos = beforeNanos;
         isFirst = false;
         hasBooted = false;
-        Optional<PowerLoss> loss =
-                isRecovering ? Optional.of(new PowerLoss(syncedIndex, durableNanos(), beforeNanos)) : Optional.empty();
+        Optional<PowerLoss> loss = isRecovering
+                ? Optional.of(PowerLoss.of(syncedIndex, syncedNanos / 1_000_000, beforeNanos))
+                : Optional.empty();
         return new PreviousRun(syncedIndex, wasKilled, durableNanos(), loss);
+    }
+
+    /// The node runs at this time.
+    void alive(long nowNanos) {
+        lastWriteNanos = Math.max(lastWriteNanos, nowNanos);
+    }
+
+    /// @return sets the record back to what it is now
+    Runnable image() {
+        boolean wasFirst = isFirst;
+        boolean wasRecovering = isRecovering || hasBooted;
+        long[] numbers = {lastWriteNanos, syncedIndex, syncedNanos};
+        return () -> {
+            isFirst = wasFirst;
+            isRecovering = wasRecovering;
+            lastWriteNanos = numbers[0];
+            syncedIndex = numbers[1];
+            syncedNanos = numbers[2];
+        };
     }
 
     void synced(long logIndex, long nowNanos) {

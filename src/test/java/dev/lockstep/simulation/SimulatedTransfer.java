@@ -47,6 +47,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
                 Optional.empty(),
                 store,
                 new Transfer.Threads(this::work, task -> process.later(PAUSE, task), () -> {}));
+        transfer.shareWith(() -> nodes(process.members().readers()));
         this.search =
                 new ContentSearch(self, voters, () -> nodes(process.members().all()), this, store, transfer);
     }

@@ -87,7 +87,7 @@ final class SimulatedUpkeep {
                 () -> simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
                 machine,
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
-        this.sweep = new StagedSweep(sources, consensus::readIndex);
+        this.sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
         this.seats = new Seats(machine.member(), consensus, new JoinCalls());
     }
@@ -190,6 +190,11 @@ final class SimulatedUpkeep {
             return contents.stream()
                     .filter(one -> holders.of(one).containsAll(servers()))
                     .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Set<Digest> claimed(List<Digest> contents) {
+            return process.transfer().search().claimants(contents).byContent().keySet();
         }
 
         @Override

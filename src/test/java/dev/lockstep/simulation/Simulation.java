@@ -63,6 +63,8 @@ final class Simulation {
     private boolean isFoul;
     private boolean isSound;
     private boolean hasRules;
+    private boolean hasRestores;
+    private @Nullable Map<RelativePath, String> finalTree;
     private @Nullable Operators operators;
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
@@ -175,6 +177,16 @@ final class Simulation {
         return hasRules;
     }
 
+    /// Whether a machine gets an older image in this run.
+    boolean hasRestores() {
+        return hasRestores;
+    }
+
+    /// See [Script.Happening.IsFinal].
+    Optional<Map<RelativePath, String>> finalTree() {
+        return Optional.ofNullable(finalTree);
+    }
+
     Optional<Operators> operators() {
         return Optional.ofNullable(operators);
     }
@@ -191,6 +203,8 @@ final class Simulation {
         if (script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Order)) {
             operators = new Operators(this, script);
         }
+        hasRestores =
+                script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.RestoresImage);
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
@@ -309,6 +323,12 @@ final class Simulation {
             case Script.Happening.Hears(int machine, boolean tells) -> hears(machine(machine), tells);
             case Script.Happening.ClockSteps(int machine, long byNanos) ->
                 machine(machine).stepClock(byNanos);
+            case Script.Happening.TakesImage(int machine) -> machine(machine).takeImage();
+            case Script.Happening.RestoresImage(int machine, boolean isFolderOnly) ->
+                machine(machine).restoreImage(isFolderOnly);
+            case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
+                machine(machine).room().limitFiles(fileBytesMax);
+            case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
             case Script.Happening.OwnersByNumber() -> owners.agree();
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
@@ -377,8 +397,9 @@ final class Simulation {
                 && deaf.isEmpty()
                 && unawareNodes == 0
                 && machines.stream()
-                        .allMatch(machine ->
-                                machine.isRunning() && !machine.room().isLimited());
+                        .allMatch(machine -> machine.isRunning()
+                                && !machine.room().isLimited()
+                                && !machine.room().isRefusing());
         if (isSoundNow != isSound) {
             isSound = isSoundNow;
             machines.forEach(isSoundNow ? SimulatedMachine::soundAgain : SimulatedMachine::unsound);

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
 /// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
 /// each seed draws its own options from all there are, and with `-Dlockstep.operators=true` as well, each has
-/// [Operators]. With `-Dlockstep.members=true` members come and go.
+/// [Operators]. With `-Dlockstep.members=true` members come and go. `-Dlockstep.restores=true` and
+/// `-Dlockstep.cutOffWork=true` run the two scripts of [Mishaps] whose result is known.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -83,6 +84,12 @@ final class Soak {
         if (Boolean.getBoolean("lockstep.seats")) {
             return MemberRoutine.withSeats(seed);
         }
+        if (Boolean.getBoolean("lockstep.restores")) {
+            return Mishaps.restoreChangesNothing(seed);
+        }
+        if (Boolean.getBoolean("lockstep.cutOffWork")) {
+            return Mishaps.workOutlastsPowerLoss(seed);
+        }
         if (Boolean.getBoolean("lockstep.all")) {
             return withAnyOptions(seed);
         }
@@ -99,6 +106,18 @@ final class Soak {
         if (random.nextInt(50) == 0) {
             return random.nextInt(4) == 0 ? ScriptWriter.ofOneWriter(seed) : Routine.script(seed);
         }
+        switch (new SplittableRandom(~seed).nextInt(100)) {
+            case 0, 1, 2 -> {
+                return Mishaps.restoreChangesNothing(seed);
+            }
+            case 3, 4, 5 -> {
+                return Mishaps.workOutlastsPowerLoss(seed);
+            }
+            case 6 -> {
+                return seed % 2 == 0 ? MemberRoutine.script(seed) : MemberRoutine.withSeats(seed);
+            }
+            default -> {}
+        }
         ScriptWriter.Options options = OPTIONS.withPowerLosses(random.nextBoolean())
                 .withRules(random.nextInt(4) == 0)
                 .withLocks(random.nextInt(8) == 0)
@@ -111,7 +130,15 @@ final class Soak {
         script = random.nextInt(12) == 0 ? script.withoutLeases() : script;
         boolean hasReader = random.nextInt(8) == 0 || Boolean.getBoolean("lockstep.reader");
         script = hasReader && !script.setting().hasWitness() ? script.withReader() : script;
-        return random.nextInt(3) == 0 || Boolean.getBoolean("lockstep.operators") ? Operators.addedTo(script) : script;
+        boolean hasOperators = random.nextInt(3) == 0 || Boolean.getBoolean("lockstep.operators");
+        script = withAnyMishaps(script, random);
+        return hasOperators ? Operators.addedTo(script) : script;
+    }
+
+    private static Script withAnyMishaps(Script script, SplittableRandom random) {
+        Script restored = random.nextInt(6) == 0 ? Mishaps.withRestore(script) : script;
+        Script timed = random.nextInt(6) == 0 ? Mishaps.withWrongClocks(restored) : restored;
+        return random.nextInt(6) == 0 ? Mishaps.withWriteErrors(timed) : timed;
     }
 
     private static boolean hasTrees(long seed) {

@@ -9,11 +9,15 @@ import dev.lockstep.overview.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "resume", description = "End the halt of deletions on a server where too many files are missing.")
+@Command(
+        name = "resume",
+        description =
+                "End the halt on a server where too many files are missing, or whose folder was restored to an older state.")
 public final class ResumeCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -25,13 +29,24 @@ public final class ResumeCommand implements Callable<Integer> {
             description = "The missing files were deleted on purpose: delete them on all servers.")
     private boolean isDeletions;
 
-    @Option(names = "--restore", description = "Take the missing files again from the other servers.")
+    @Option(
+            names = "--restore",
+            description = "Take the missing and outdated files again from the other servers. Local edits are kept.")
     private boolean isRestore;
+
+    @Option(
+            names = "--rollback",
+            description = "The folder was restored on purpose: give all servers its files, and delete newer ones.")
+    private boolean isRollback;
 
     @Override
     public Integer call() throws InterruptedException {
-        if (isDeletions == isRestore) {
-            LogFormat.tell("say what becomes of the missing files: either --restore or --deletions");
+        if (Stream.of(isDeletions, isRestore, isRollback)
+                        .filter(isGiven -> isGiven)
+                        .count()
+                != 1) {
+            LogFormat.tell(
+                    "say what becomes of the missing files: either --restore or --deletions, or --rollback for a restored folder");
             return ExitCode.WRONG_USAGE;
         }
         return api.runOnAll(nodes -> {
@@ -51,11 +66,16 @@ public final class ResumeCommand implements Callable<Integer> {
     }
 
     private int resume(ApiClient node) throws IOException {
-        return ApiOptions.print(
-                node.post(
-                        isRestore ? "/v1/deletions/restore" : "/v1/deletions/resume",
-                        new RequestBodies.Empty(),
-                        TIMEOUT),
-                isRestore ? "the missing files are placed again; lockstep status shows how far" : "deletions go on");
+        if (isRollback) {
+            return post(
+                    node, "rollback", "all servers get the files of this folder; the newer ones stay in the history");
+        }
+        return isRestore
+                ? post(node, "restore", "the missing files are placed again; lockstep status shows how far")
+                : post(node, "resume", "deletions go on");
+    }
+
+    private static int post(ApiClient node, String order, String done) throws IOException {
+        return ApiOptions.print(node.post("/v1/deletions/" + order, new RequestBodies.Empty(), TIMEOUT), done);
     }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.Joining;
 import dev.lockstep.cluster.OwnAddress;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.ExpectedMounts;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ public final class InitCommand implements Callable<Integer> {
                 new SetUpAgain(options, config, member.get()).run(isOnlySetUp);
                 return ExitCode.OK;
             }
+            ExpectedMounts.beside(options.file()).require(config.home());
             OwnAddress.requireOutside(config.address());
             boolean isNew = !Files.exists(config.folder());
             Joining founding = new Joining(config.home(), config.address(), config.bound());

@@ -23,6 +23,7 @@ import dev.lockstep.node.CatchUpStatus;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.CatchUpText;
+import dev.lockstep.state.ExpectedMounts;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.BufferedReader;
@@ -109,6 +110,7 @@ public final class JoinCommand implements Callable<Integer> {
                 new SetUpAgain(options, given, known.get()).run(isOnlySetUp);
                 return ExitCode.OK;
             }
+            ExpectedMounts.beside(options.file()).require(given.home());
             Optional<Admitted> joined = join(given, asked, invitation);
             if (joined.isEmpty()) {
                 LogFormat.tell("nothing was changed; the token can still be used");

@@ -15,6 +15,7 @@ import dev.lockstep.cluster.KeyRenewal;
 import dev.lockstep.node.Node;
 import dev.lockstep.node.NodeConfig;
 import dev.lockstep.periodic.Periodic;
+import dev.lockstep.state.ExpectedMounts;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class NodeRun {
     /// Runs a configured node by this machine's service if that uses the same configuration, else in this process.
     static void asInstalled(NodeOptions options, NodeConfig config, Companion companion)
             throws StartRefused, IOException, InvalidConfiguration, InterruptedException {
+        ExpectedMounts.beside(options.file()).remember(config.home());
         FolderSwitch wanted = new FolderSwitch(options.file());
         wanted.release();
         if (InstalledService.runs(options.file())) {

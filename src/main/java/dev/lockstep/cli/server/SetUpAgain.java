@@ -8,6 +8,7 @@ import dev.lockstep.cli.text.LogFormat;
 import dev.lockstep.cluster.Identity;
 import dev.lockstep.cluster.Secret;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.ExpectedMounts;
 import dev.lockstep.state.StartRefused;
 import dev.lockstep.state.StateDirectory;
 import java.io.IOException;
@@ -19,6 +20,7 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
         identity.requireOf(config.home());
         LastWords.requireNotRemoved(config.state());
         boolean isChanged = options.toKeep(config).write();
+        ExpectedMounts.beside(options.file()).remember(config.home());
         boolean isRunning = StateDirectory.isInUse(config.state());
         if (isRunning || isOnlySetUp || InstalledService.runs(options.file())) {
             // Otherwise the node runs in this process, and warns by itself.

@@ -14,6 +14,7 @@ import dev.lockstep.cluster.Secret;
 import dev.lockstep.cluster.Seeds;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.node.NodeConfig;
+import dev.lockstep.state.ExpectedMounts;
 import dev.lockstep.state.InvalidConfiguration;
 import dev.lockstep.state.StartRefused;
 import java.io.IOException;
@@ -61,6 +62,7 @@ public final class UpCommand implements Callable<Integer> {
         try {
             Seeds seeds = Seeds.parse(with);
             NodeConfig config = options.fresh(seeds::own);
+            awaitDisk(config);
             Secret secret = config.secret()
                     .orElseThrow(() -> new InvalidConfiguration("no secret is named: --secret-file FILE, with the same"
                             + " 32 random characters or more on every machine"));
@@ -79,6 +81,17 @@ public final class UpCommand implements Callable<Integer> {
             return ExitCode.NOT_IN_TIME;
         } catch (StartRefused | IOException refused) {
             return NodeRun.ended(refused, String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private void awaitDisk(NodeConfig config) throws IOException, InterruptedException, TimeoutException {
+        ExpectedMounts mounts = ExpectedMounts.beside(options.file());
+        while (Identity.read(config.state()).isEmpty()) {
+            Optional<String> obstacle = mounts.obstacle(config.home());
+            if (obstacle.isEmpty()) {
+                return;
+            }
+            pause("waiting: " + obstacle.get(), RETRY);
         }
     }
 

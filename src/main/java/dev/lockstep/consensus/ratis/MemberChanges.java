@@ -9,6 +9,7 @@ import dev.lockstep.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,6 +48,15 @@ record MemberChanges(
         Collection<RaftPeer> learners = now.getCurrentPeers(RaftPeerRole.LISTENER);
         if (change.standing() != Standing.GONE && RaftMembers.isNameTaken(change.member(), voters, learners)) {
             return failed("the cluster has a node " + change.member().node() + " with another store");
+        }
+        Optional<String> obstacle = change.obstacle(
+                voters.stream().map(RaftMembers::member).toList(),
+                voters.stream()
+                        .filter(peer -> !RaftMembers.isWitness(peer))
+                        .map(RaftMembers::member)
+                        .toList());
+        if (obstacle.isPresent()) {
+            return failed(obstacle.get());
         }
         boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
         if (isVoter

@@ -261,6 +261,18 @@ public final class RocksIndexStore implements IndexStore {
     }
 
     @Override
+    public void sync() throws IOException {
+        enter();
+        try {
+            db.syncWal();
+        } catch (RocksDBException failure) {
+            throw new IOException("folder index " + directory + ": sync: " + failure.getMessage(), failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public void close() {
         isClosed = true;
         uses.writeLock().lock();

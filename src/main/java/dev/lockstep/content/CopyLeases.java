@@ -1,0 +1,61 @@
+package dev.lockstep.content;
+
+import dev.lockstep.model.Digest;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The two sides of a lease on a staged copy. A holder keeps the copy while a proposer claims it. It may end the lease
+/// of a copy that nobody has claimed, unless a proposer has asked for the copy again since. Thread-safe.
+public final class CopyLeases {
+    private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
+    /// Guarded by itself, also while a copy is moved: no proposer must learn of a copy that is about to go.
+    private final Set<Digest> unrenewed = new HashSet<>();
+
+    @FunctionalInterface
+    public interface Ending {
+        void run() throws IOException;
+    }
+
+    /// This node is about to propose a content that is in no file of its folder.
+    public void claim(Digest content) {
+        claimed.add(content);
+    }
+
+    public void release(Digest content) {
+        claimed.remove(content);
+    }
+
+    public boolean isClaimed(Digest content) {
+        return claimed.contains(content);
+    }
+
+    /// Notes the renewals of these copies from now on, and of no others.
+    ///
+    /// @return those that were noted before, and have not been renewed
+    public Set<Digest> observe(Set<Digest> copies) {
+        synchronized (unrenewed) {
+            Set<Digest> before = new HashSet<>(unrenewed);
+            unrenewed.clear();
+            unrenewed.addAll(copies);
+            return before;
+        }
+    }
+
+    /// To be called before a proposer learns that this node has the content.
+    void renew(Digest content) {
+        synchronized (unrenewed) {
+            unrenewed.remove(content);
+        }
+    }
+
+    /// Runs the ending, unless the lease was renewed since [#observe].
+    public void end(Digest content, Ending ending) throws IOException {
+        synchronized (unrenewed) {
+            if (unrenewed.remove(content)) {
+                ending.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.model.Limits;
+import dev.lockstep.simulation.Script.Happening;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+
+/// The faults of virtual machines: restored disks, wrong clocks and write errors. They are drawn apart from the rest
+/// of a script, which is the same without them.
+final class Mishaps {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final long HOURS = Duration.ofHours(2).toNanos();
+    /// For a cluster to commit and place everything.
+    private static final long SETTLING = 9 * SECOND;
+
+    private final SplittableRandom random;
+    private final Script script;
+    private final List<Script.Line> lines;
+    private final long endNanos;
+
+    private Mishaps(Script script, int salt) {
+        this.random = new SplittableRandom(script.setting().seed() * 31 + salt);
+        this.script = script;
+        this.lines = new ArrayList<>(script.lines());
+        this.endNanos = (lines.isEmpty() ? 0 : lines.getLast().atNanos()) + SECOND;
+    }
+
+    /// One machine gets an image back while programs work on all. Restored and lost voters must be a minority.
+    static Script withRestore(Script script) {
+        Mishaps mishaps = new Mishaps(script, 80);
+        int machine = mishaps.machine();
+        long takenNanos = mishaps.moment();
+        mishaps.add(takenNanos, new Happening.TakesImage(machine));
+        mishaps.restore(machine, takenNanos + 1 + mishaps.moment());
+        return mishaps.done();
+    }
+
+    /// Clocks jump by hours.
+    static Script withWrongClocks(Script script) {
+        Mishaps mishaps = new Mishaps(script, 81);
+        for (int left = 1 + mishaps.random.nextInt(3); left > 0; left--) {
+            mishaps.stepClock(mishaps.machine(), mishaps.moment());
+        }
+        return mishaps.done();
+    }
+
+    /// For a while, nodes cannot write large files, or any.
+    static Script withWriteErrors(Script script) {
+        Mishaps mishaps = new Mishaps(script, 82);
+        for (int left = 1 + mishaps.random.nextInt(2); left > 0; left--) {
+            int machine = mishaps.machine();
+            long atNanos = mishaps.moment();
+            mishaps.add(
+                    atNanos,
+                    new Happening.WritesFail(machine, mishaps.random.nextBoolean() ? 0 : Limits.INLINE_BYTES_MAX));
+            mishaps.add(
+                    atNanos + mishaps.random.nextLong(10 * SECOND), new Happening.WritesFail(machine, Long.MAX_VALUE));
+        }
+        return mishaps.done();
+    }
+
+    /// A machine gets an image back after all programs have ended. Nothing may change by that.
+    static Script restoreChangesNothing(long seed) {
+        Mishaps mishaps = new Mishaps(calm(seed, acts -> acts), 83);
+        int machine = mishaps.machine();
+        // An image may hold a state of its own programs that was never committed.
+        mishaps.lines.removeIf(line -> line.happening() instanceof Happening.Acts acts && acts.machine() == machine);
+        mishaps.add(mishaps.moment(), new Happening.TakesImage(machine));
+        mishaps.add(mishaps.endNanos + SETTLING, new Happening.IsFinal(machine));
+        mishaps.restore(machine, mishaps.endNanos + SETTLING + 1);
+        return mishaps.done();
+    }
+
+    /// Programs go on working on a machine that is cut off, and its power fails some seconds after they have ended.
+    static Script workOutlastsPowerLoss(long seed) {
+        Mishaps mishaps =
+                new Mishaps(calm(seed, acts -> new Happening.Acts(1, acts.step(), acts.afterOperations())), 84);
+        long lossNanos = mishaps.endNanos + mishaps.random.nextLong(SETTLING, 8 * SETTLING);
+        mishaps.add(SECOND + mishaps.moment() / 2, new Happening.CutOff(1));
+        // In odd seeds the scan pauses early, and only the clock dates the changes that it has not read.
+        if (seed % 2 == 0) {
+            mishaps.stepClock(1, mishaps.random.nextLong(lossNanos));
+        }
+        mishaps.add(lossNanos, new Happening.IsFinal(1));
+        mishaps.add(lossNanos, new Happening.PowerLost(1, 0));
+        return mishaps.done();
+    }
+
+    /// The programs of a seed, without faults.
+    private static Script calm(long seed, UnaryOperator<Happening.Acts> change) {
+        Script script = ScriptWriter.write(
+                seed, Soak.OPTIONS.withPowerLosses(false).withRules(false).withHardLinks(false));
+        return script.with(script.lines().stream()
+                .filter(line ->
+                        line.happening() instanceof Happening.Acts acts && !(acts.step() instanceof UserStep.Sneak))
+                .map(line -> new Script.Line(line.atNanos(), change.apply((Happening.Acts) line.happening())))
+                .toList());
+    }
+
+    private void restore(int machine, long atNanos) {
+        add(atNanos, new Happening.RestoresImage(machine, random.nextBoolean()));
+        if (random.nextBoolean()) {
+            stepClock(machine, atNanos);
+        }
+        add(atNanos + 1 + random.nextLong(3 * SECOND), new Happening.Started(machine));
+    }
+
+    private void stepClock(int machine, long atNanos) {
+        add(atNanos, new Happening.ClockSteps(machine, random.nextLong(-HOURS, HOURS)));
+    }
+
+    private int machine() {
+        return 1
+                + random.nextInt(
+                        script.setting().hasWitness() ? 2 : script.setting().machines());
+    }
+
+    private long moment() {
+        return random.nextLong(endNanos);
+    }
+
+    private void add(long atNanos, Happening happening) {
+        lines.add(new Script.Line(atNanos, happening));
+    }
+
+    private Script done() {
+        return script.with(lines);
+    }
+}
