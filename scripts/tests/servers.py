@@ -104,6 +104,7 @@ class Server:
     def __init__(self, network, home, number, disk_size="2G"):
         self.space = network.space(number)
         self.program = PROGRAM
+        self.launcher = []
         self.number = number
         self.home = os.path.join(home, f"srv{number}")
         self.folder = os.path.join(self.home, "shared")
@@ -126,16 +127,16 @@ class Server:
         run("umount", self.home)
 
     def start(self, *words):
-        command = ["ip", "netns", "exec", self.space, self.program, *words]
+        command = ["ip", "netns", "exec", self.space, *self.launcher, self.program, *words]
         self.process = subprocess.Popen(
             command, env=self.environment, stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log,
             # Shells let what runs in their background ignore interrupts.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
-    def ask(self, *words):
+    def ask(self, *words, seconds=60):
         return subprocess.run(
             ["ip", "netns", "exec", self.space, self.program, *words],
-            env=self.environment, capture_output=True, text=True, timeout=60)
+            env=self.environment, capture_output=True, text=True, timeout=seconds)
 
     def is_ready(self):
         return subprocess.run(

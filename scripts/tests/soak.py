@@ -6,9 +6,11 @@
 
 There are three servers, two of them with a second folder, and a reader; with --witness two servers, a witness and a
 reader. All have the default heap, and the first folder is so large that every newcomer needs a snapshot.
-Each round has one trouble. After it all nodes come to rest, no content has too few holders, every folder is as it
-was written, and any server gives the confirmed bytes of each path at its log index. In the end `staged/` is empty, and
-`verify --deep` finds nothing. With --away, one of two servers is off while a log grows, and the state directory must not.
+Each round has one trouble, during which the programs continue: each server has one with a directory of its own, and one
+that saves the same files as the others. Afterwards all nodes come to rest, no content has too few holders, every folder is
+as it was written, and any server gives the confirmed bytes of each path at its log index, except as `Site.may_be_gone` says.
+In the end `staged/` is empty, and `verify --deep` finds nothing.
+With --away, one of two servers is off while a log grows, and the state directory must not.
 
 Everything runs in namespaces of its own. Exit status 0 means that all held; otherwise the logs of the nodes are kept,
 and with LOCKSTEP_KEEP_DISKS=1 the images of their disks.
@@ -17,8 +19,11 @@ and with LOCKSTEP_KEEP_DISKS=1 the images of their disks.
 import argparse
 import contextlib
 import fcntl
+import glob
 import os
 import random
+import re
+import resource
 import shutil
 import signal
 import struct
@@ -29,10 +34,11 @@ import threading
 import time
 import urllib.parse
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 from servers import Network, Server, run
-from writers import MEGABYTE, Confirmed, Folder, Writer, digest
+from writers import COMMON, MEGABYTE, Confirmed, Folder, Writer, digest
 
 HOSTS = (1, 2, 3, 5, 6)
 FIRST, SECOND = "shared", "photos"
@@ -40,6 +46,10 @@ EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 MEMORY_BYTES_MAX = 600 * MEGABYTE
 AWAY_BYTES_MAX = 16 * MEGABYTE
 EARLIER_STATES_READ = 40
+# A node that cannot commit syncs its disk every second.
+SYNC_POINTS_SECONDS = 5
+# The kernel gives its boot time in whole seconds.
+BOOT_SECONDS = 2
 # Together more than the 64 MiB at which the log is compacted.
 ARCHIVE_FILES, ARCHIVE_FILE_BYTES = 2400, 30_000
 BEGAN = time.monotonic()
@@ -72,6 +82,7 @@ class Machine(Server):
         self.environment["LOCKSTEP_JAVA_OPTS"] = ""
         self.folders: dict[str, Folder] = {}
         self.writers: list[Writer] = []
+        self.is_disk_failing = False
 
     def set_up(self, folder: str, *words: str) -> None:
         self.folders[folder] = Folder(os.path.join(self.home, folder))
@@ -102,9 +113,32 @@ class Machine(Server):
         until("the disk is free", lambda: subprocess.run(["umount", self.home], capture_output=True).returncode == 0, 60)
 
     def boot(self) -> None:
+        """The node sees a new boot id and boot time. Programs may begin to write before it runs."""
         self.mount()
         self.environment["LOCKSTEP_JAVA_OPTS"] = f"-Dlockstep.bootId={time.time_ns()}"
+        with open("/proc/stat") as real, open(self.home + ".stat", "w") as shown:
+            shown.write(re.sub(r"btime \d+", f"btime {int(time.time()) + 1}", real.read()))
+        self.launcher = ["sh", "-c", 'mount --bind "$0" /proc/stat && exec "$@"', shown.name]
         self.start("node")
+        time.sleep(BOOT_SECONDS)
+
+    def set_clock(self, offset: str) -> None:
+        """For the node's next start. The offset is one of libfaketime, such as `+2h`."""
+        self.environment.update(
+            LD_PRELOAD="" if offset == "+0" else glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], FAKETIME=offset,
+            FAKETIME_DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0", NO_FAKE_STAT="1")
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        """Its programs are not running, whatever they have left unconfirmed."""
+        with contextlib.ExitStack() as pauses:
+            for writer in self.writers:
+                pauses.enter_context(writer.paused())
+            yield
+
+    def interrupt(self) -> None:
+        for writer in self.writers:
+            writer.is_interrupted = True
 
     def peak_bytes(self) -> int:
         with open(f"/proc/{self.process.pid}/status") as status:
@@ -121,7 +155,9 @@ class Site:
         self.ledgers: dict[str, list[Confirmed]] = {FIRST: [], SECOND: []}
         self.checked = {FIRST: 0, SECOND: 0}
         self.archive: dict[str, dict[str, str]] = {FIRST: {}, SECOND: {}}
-        self.built = self.reads = self.peak_bytes = 0
+        self.without_copies: set[str] = set()
+        self.single_copies: set[Confirmed] = set()
+        self.built = self.gone = self.reads = self.peak_bytes = 0
         self.is_writing = threading.Event()
         self.failures: list[BaseException] = []
 
@@ -151,20 +187,22 @@ class Site:
         for machine in machines:
             until(f"{machine.name} has joined", lambda: machine.has_joined() and machine.is_up())
             for folder in machine.folders if machine.role == "server" else ():
-                machine.writers.append(self.employ(machine.folders[folder], self.ledgers[folder]))
+                machine.writers.append(self.employ(machine, folder))
 
     @staticmethod
-    def order(folder: Folder, verb: str, node: str = "") -> dict:
+    def order(folder: Folder, verb: str, node: str = "", may_give_up: bool = False) -> dict:
         answer: dict = {}
         until(f"members {verb} {node}", lambda: answer.update(folder.ask(f"/v1/members/{verb}", {"node": node}, 120))
               or answer.get("done") or " is no member;" in answer.get("error", "") or say(f"  {verb}: {answer}"))
-        assert not answer.get("givenUp"), answer
+        assert may_give_up or not answer.get("givenUp"), answer
         return answer
 
     def discard(self, machine: Machine) -> None:
-        for writer in machine.writers:
-            writer.is_retired = True
         machine.end(signal.SIGKILL)
+        with machine.paused():
+            machine.interrupt()
+            for writer in machine.writers:
+                writer.is_retired = True
         machine.release_disk()
         os.remove(machine.disk)
         self.machines.remove(machine)
@@ -182,22 +220,28 @@ class Site:
             self.archive[FIRST][path] = digest(content)
         until("the archive is committed", lambda: folder.ask("/v1/sync", {}).get("done"))
 
-    def employ(self, folder: Folder, ledger: list[Confirmed]) -> Writer:
-        writer = Writer(folder, f"writer{len(self.writers)}", self.chance.randrange(1 << 30), ledger)
+    def employ(self, machine: Machine, folder: str) -> Writer:
+        writer = Writer(machine.folders[folder], f"writer{len(self.writers)}", self.chance.randrange(1 << 30), self.ledgers[folder])
         self.writers.append(writer)
-        for step, pause in ((writer.work, 2.5), (writer.append, 0.7)):
-            threading.Thread(target=self.repeat, args=(writer, step, pause), daemon=True).start()
+        for step, lock, pause in ((writer.work, writer.changing, 2.5), (writer.append, writer.appending, 0.7),
+                                  (writer.rival.save, writer.rival.saving, 2.5)):
+            threading.Thread(target=self.repeat, args=(machine, writer, step, lock, pause), daemon=True).start()
         return writer
 
-    def repeat(self, writer: Writer, step: Callable[[], None], pause: float) -> None:
-        try:
-            while not writer.is_retired and self.is_writing.wait():
-                began = time.monotonic()
-                step()
-                # On a busy machine the programs slow down, too, or no newcomer would ever catch up.
-                time.sleep(random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began))
-        except BaseException as failure:
-            self.failures.append(failure)
+    def repeat(self, machine: Machine, writer: Writer, step: Callable[[], None], lock: threading.RLock, pause: float) -> None:
+        while not writer.is_retired and self.is_writing.wait():
+            began = time.monotonic()
+            with lock:
+                try:
+                    if not writer.is_retired:
+                        step()
+                except BaseException as failure:
+                    if not (machine.is_disk_failing and isinstance(failure, OSError)):
+                        self.failures.append(failure)
+                        return
+                    writer.is_interrupted = True
+            # On a busy machine the programs slow down, too, or no newcomer would ever catch up.
+            time.sleep(random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began))
 
     @contextlib.contextmanager
     def confirmed(self, *machines: Machine) -> Iterator[None]:
@@ -224,20 +268,20 @@ class Site:
                 until(f"{folder} is at rest", lambda: self.is_at_rest(folder))
             yield
 
-    @contextlib.contextmanager
-    def losing_files(self, machine: Machine) -> Iterator[None]:
-        """If one of two servers loses its files, the other folder has the only copies: no program may overwrite them."""
-        folders = [name for name in machine.folders if machine.role == "server" and len(self.having(name, "server")) == 2]
-        with contextlib.ExitStack() as pauses:
-            for writer in (writer for writer in self.writers if any(writer.ledger is self.ledgers[name] for name in folders)):
-                pauses.enter_context(writer.paused())
-            yield
-            for name in folders:
-                until(f"{name} is at rest", lambda: self.is_at_rest(name))
+    def loses_copies(self, machine: Machine) -> None:
+        """If one of two servers loses its files, the other one has the only copies until the round ends."""
+        self.without_copies |= {name for name in machine.folders if machine.role == "server" and len(self.having(name, "server")) == 2}
+
+    def may_be_gone(self, folder: str, state: Confirmed) -> bool:
+        """A limit in docs/guarantees.md: programs have overwritten the version on every server that held it."""
+        rivals = [writer.rival for writer in self.writers if writer.ledger is self.ledgers[folder]]
+        return state in self.single_copies or sum(state.digest in rival.destroyed for rival in rivals) >= 2
 
     def differences(self, folder: str) -> list[str]:
+        common = {path: known for path, known in self.having(folder, "server")[0].folders[folder].digests().items()
+                  if path.startswith(COMMON + "/")}
         expected = {path: known for writer in self.writers if writer.ledger is self.ledgers[folder]
-                    for path, known in writer.expected().items()} | self.archive[folder]
+                    for path, known in writer.expected().items()} | self.archive[folder] | common
         return [f"{machine.name}: {path}" for machine in self.having(folder, "server", "reader")
                 for path, _ in sorted(machine.folders[folder].digests().items() ^ expected.items())]
 
@@ -246,7 +290,9 @@ class Site:
             server = self.chance.choice(self.having(folder, "server"))
             status, content = server.folders[folder].request(f"/v1/files/{urllib.parse.quote(state.path)}?at={state.index}", seconds=120)
             self.reads += 1
-            assert state.is_shown_by(status, content), f"{server.name} answers {status} {content[:200]!r} for {state}"
+            is_gone = status == 410 and self.may_be_gone(folder, state)
+            self.gone += is_gone
+            assert is_gone or state.is_shown_by(status, content), f"{server.name} answers {status} {content[:200]!r} for {state}"
 
     def judge_round(self) -> None:
         with self.at_rest():
@@ -254,10 +300,15 @@ class Site:
             for failure in self.failures:
                 raise failure
             for folder, ledger in self.ledgers.items():
+                for writer in (one for one in self.writers if one.ledger is ledger and one.is_interrupted):
+                    writer.recover(self.having(folder, "server")[0].folders[folder])
                 with contextlib.suppress(AssertionError):
                     until("the reader has undone its changes", lambda: not self.differences(folder), 20)
                 assert not (found := self.differences(folder)), f"not as written: {found[:10]}"
                 earlier, new = ledger[:self.checked[folder]], ledger[self.checked[folder]:]
+                if folder in self.without_copies:
+                    self.single_copies |= {*{state.path: state for state in earlier}.values(), *new}
+                    self.without_copies.remove(folder)
                 self.read(folder, new + self.chance.sample(earlier, min(len(earlier), EARLIER_STATES_READ)))
                 self.checked[folder] = len(ledger)
             self.peak_bytes = max(self.peak_bytes, *(machine.peak_bytes() for machine in self.machines))
@@ -301,13 +352,31 @@ class Troubles:
         self._pause(most)
         self._site.network.connect(link, True)
 
-    def _lose_power(self, machines: list[Machine]) -> None:
-        with self._site.confirmed(*machines):
-            for step in (lambda one: one.signal(signal.SIGSTOP), Machine.lose_power, lambda one: one.end(signal.SIGKILL),
-                         Machine.release_disk, Machine.boot):
-                for machine in machines:
-                    step(machine)
-            until("they are up", lambda: all(machine.is_up() for machine in machines))
+    def _lose_power(self, machines: list[Machine], is_all_synced: bool = False) -> None:
+        for machine in machines:
+            machine.is_disk_failing = True
+        for step in (lambda one: one.signal(signal.SIGSTOP), Machine.lose_power, lambda one: one.end(signal.SIGKILL)):
+            for machine in machines:
+                step(machine)
+        for machine in machines:
+            with machine.paused():
+                if not is_all_synced:
+                    machine.interrupt()
+                machine.release_disk()
+                machine.boot()
+                machine.is_disk_failing = False
+
+    def _start_again(self, machine: Machine) -> None:
+        """A node exits if it cannot write its log."""
+        self._pause(3)
+        if not machine.runs():
+            machine.start("node")
+
+    @staticmethod
+    def _doubt(machine: Machine) -> None:
+        """An image of this moment brings back the changes that are not committed yet."""
+        for writer in machine.writers:
+            writer.doubtful |= writer.unsettled()
 
     def _dispensable(self) -> Machine:
         """The second folder has two members, which both have to stay."""
@@ -361,16 +430,48 @@ class Troubles:
 
     def full_disk(self) -> None:
         """Other programs leave the node less than its spare, so it takes no large file and prunes its history."""
-        machine, filler = self._one(), "filler"
-        with contextlib.ExitStack() as pauses:
-            with self._site.at_rest():
-                pauses.enter_context(self._site.confirmed(machine))
-                run("fallocate", "-l", str(shutil.disk_usage(machine.home).free - 50 * MEGABYTE), os.path.join(machine.home, filler))
-            self._pause(20)
-            os.remove(os.path.join(machine.home, filler))
+        machine = self._one()
+        filler = os.path.join(machine.home, "filler")
+        self._site.loses_copies(machine)
+        machine.is_disk_failing = True
+        run("fallocate", "-l", str(shutil.disk_usage(machine.home).free - 50 * MEGABYTE), filler)
+        self._pause(20)
+        with machine.paused():
+            os.remove(filler)
+            machine.is_disk_failing = False
+        self._start_again(machine)
+
+    def write_errors(self) -> None:
+        """The node may write no large file."""
+        machine = self._one()
+        until("it is up", machine.is_up)
+        resource.prlimit(machine.process.pid, resource.RLIMIT_FSIZE, (self._chance.choice((2, 9)) * MEGABYTE, resource.RLIM_INFINITY))
+        self._pause(20)
+        with contextlib.suppress(ProcessLookupError):
+            resource.prlimit(machine.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
+        self._start_again(machine)
+
+    def wrong_clock(self) -> None:
+        machine = self._one()
+        for offset in (self._chance.choice(("+2h", "-2h")), "+0"):
+            machine.set_clock(offset)
+            self._restart([machine], self._chance.choice((signal.SIGTERM, signal.SIGKILL)))
+            until("it is up", machine.is_up)
+            self._pause(6)
 
     def power_loss(self) -> None:
         self._lose_power([self._one()])
+
+    def power_loss_after_work_alone(self) -> None:
+        """Programs work and sync on a server that is cut off. Nothing of that may be undone."""
+        machine = self._one(self._site.having(FIRST, "server"))
+        self._site.network.connect(f"port{machine.number}", False)
+        self._pause(15)
+        with machine.paused():
+            run("sync", "--file-system", machine.home)
+            time.sleep(SYNC_POINTS_SECONDS)
+            self._lose_power([machine], is_all_synced=True)
+        self._site.network.connect(f"port{machine.number}", True)
 
     def power_loss_everywhere(self) -> None:
         self._lose_power(self._site.machines)
@@ -381,46 +482,73 @@ class Troubles:
         loops = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(2)]
         self._restart([machine], signal.SIGTERM)
         until("it is up", machine.is_up)
-        with contextlib.ExitStack() as pauses:
-            for writer in machine.writers:
-                pauses.enter_context(writer.paused())
+        with machine.paused():
             machine.end(signal.SIGTERM)
             machine.release_disk()
             machine.boot()
-        with self._site.confirmed(machine):
-            for loop in loops:
-                loop.kill()
-                loop.wait()
+        until("it is up", machine.is_up)
+        for loop in loops:
+            loop.kill()
+            loop.wait()
 
     def older_disk(self) -> None:
-        """As an image of a virtual machine that is put back."""
+        """As an image of a virtual machine that is restored. Its clock may have been ahead in between."""
         machine = self._one(self._site.having(FIRST, "server"))
-        with self._site.confirmed(machine):
-            machine.end(signal.SIGKILL)
+        machine.end(signal.SIGKILL)
+        with machine.paused():
+            self._doubt(machine)
             machine.release_disk()
             run("cp", "--sparse=always", machine.disk, machine.disk + ".image")
             machine.mount()
-            machine.start("node")
-            until("it is up", machine.is_up)
-            self._pause(4)
-            with self._site.losing_files(machine):
-                with self._site.at_rest():
-                    machine.end(signal.SIGTERM)
-                    machine.release_disk()
-                    os.rename(machine.disk + ".image", machine.disk)
-                    machine.boot()
-                until("it is up", machine.is_up)
+        machine.set_clock(self._chance.choice(("+2h", "+0")))
+        machine.start("node")
+        until("it is up", machine.is_up)
+        self._pause(8)
+        self._site.loses_copies(machine)
+        machine.end(signal.SIGKILL)
+        with machine.paused():
+            machine.interrupt()
+            machine.release_disk()
+            os.rename(machine.disk + ".image", machine.disk)
+            machine.set_clock("+0")
+            machine.boot()
+
+    def older_folder(self) -> None:
+        """The folder alone returns to a snapshot, and the administrator has it brought up to date."""
+        machine = self._one(self._site.having(FIRST, "server"))
+        folder, snapshot = machine.folders[FIRST], os.path.join(machine.home, "snapshot")
+        machine.end(signal.SIGTERM)
+        with machine.paused():
+            self._doubt(machine)
+            run("rsync", "-aX", folder.path + "/", snapshot)
+        machine.start("node")
+        until("it is up", machine.is_up)
+        self._pause(8)
+        self._site.loses_copies(machine)
+        machine.end(signal.SIGTERM)
+        with machine.paused():
+            machine.interrupt()
+            run("rsync", "-aX", "--checksum", "--delete", snapshot + "/", folder.path)
+        shutil.rmtree(snapshot)
+        machine.start("node")
+        until("it asks", lambda: folder.ask("/v1/status").get("olderFolder"))
+        assert folder.ask("/v1/deletions/restore", {}).get("done")
+
+    def keys_renewed_at_once(self) -> None:
+        """Each of the commands succeeds or is refused."""
+        servers = self._site.having(FIRST, "server")
+        with ThreadPoolExecutor() as threads:
+            for done in threads.map(lambda one: one.ask("renew-key", "--folder", one.folders[FIRST].path, seconds=400), servers):
+                assert done.returncode == 0 or "stays a member" in done.stderr, done.stderr
+        until("all are members", lambda: all(one.has_joined() for one in servers))
 
     def replaced(self) -> None:
         machine = self._dispensable()
-        with self._site.losing_files(machine):
-            with self._site.at_rest():
-                self._site.discard(machine)
-            self._pause(6)
-            self._site.order(self._other_server(machine), "replace", machine.name)
-            successor = self._site.add(machine.role, name=machine.name)
-            until(f"{successor.name} has joined", successor.has_joined)
-        self._site.admit(successor)
+        self._site.loses_copies(machine)
+        self._site.discard(machine)
+        self._pause(6)
+        self._site.order(self._other_server(machine), "replace", machine.name, may_give_up=FIRST in self._site.without_copies)
+        self._site.admit(self._site.add(machine.role, name=machine.name))
 
     def exchanged(self) -> None:
         """A new machine joins, and an old one is removed at once. A cluster has one witness at most."""
@@ -428,10 +556,9 @@ class Troubles:
         member = self._other_server(machine)
         if machine.role != "witness":
             self._site.admit(self._site.add(machine.role))
-        with self._site.confirmed(machine):
-            self._site.order(member, "remove", machine.name)
-            until(f"{machine.name} ends", lambda: not machine.runs(), 90)
-            self._site.discard(machine)
+        self._site.order(member, "remove", machine.name)
+        until(f"{machine.name} ends", lambda: not machine.runs(), 90)
+        self._site.discard(machine)
         if machine.role == "witness":
             self._site.admit(self._site.add(machine.role))
 
@@ -467,8 +594,9 @@ def soak(site: Site, options: argparse.Namespace) -> None:
         time.sleep(site.chance.uniform(1, 3))
         site.judge_round()
     site.judge_end()
-    say(f"{rounds} rounds, {sum(writer.changes for writer in site.writers)} changes,"
-        f" {sum(map(len, site.ledgers.values()))} confirmed states, {site.reads} reads, at most {site.peak_bytes // MEGABYTE} MB of memory")
+    say(f"{rounds} rounds, {sum(writer.changes + writer.rival.saves for writer in site.writers)} changes,"
+        f" {sum(map(len, site.ledgers.values()))} confirmed states, {site.reads} reads, {site.gone} of versions that programs had overwritten everywhere,"
+        f" at most {site.peak_bytes // MEGABYTE} MB of memory")
 
 
 def away(site: Site, options: argparse.Namespace) -> None:

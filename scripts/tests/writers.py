@@ -7,6 +7,7 @@ import http.client
 import json
 import os
 import random
+import re
 import shutil
 import socket
 import threading
@@ -21,6 +22,8 @@ SIZES = ((0.55, 100, 32 << 10), (0.93, 32 << 10, MEGABYTE), (0.99, MEGABYTE, 8 *
 FILES_MAX = 12
 TREE_FILES_MAX = 30
 LOG_BYTES_MAX = 3 * MEGABYTE
+COMMON, COMMON_FILES = "common", 4
+CONFLICT_MARK = re.compile(r" \(conflict [^)]*\)")
 
 
 def digest(content: bytes) -> str:
@@ -54,6 +57,10 @@ class Folder:
 
     def ask(self, path: str, body: dict[str, Any] | None = None, seconds: float = 30) -> dict[str, Any]:
         return json.loads(self.request(path, body, seconds)[1] or "{}")
+
+    def read(self, path: str) -> bytes:
+        with open(os.path.join(self.path, path), "rb") as file:
+            return file.read()
 
     def digests(self) -> dict[str, str]:
         found = {}
@@ -91,6 +98,11 @@ class Writer:
         self.log, self.lines = "", bytearray()
         self.names = self.changes = 0
         self.is_retired = False
+        # A fault may have undone the unconfirmed changes, and those of the doubtful paths. See `recover`.
+        self.is_interrupted = False
+        self.doubtful: set[str] = set()
+        self.confirmed_lines = b""
+        self.rival = Rival(folder, seed, ledger)
         self.changing, self.appending = threading.RLock(), threading.RLock()
 
     def expected(self) -> dict[str, str]:
@@ -98,19 +110,42 @@ class Writer:
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
-        with self.changing, self.appending:
+        with self.changing, self.appending, self.rival.saving:
             yield
+
+    def is_working(self) -> bool:
+        return not self.is_retired and not self.is_interrupted
+
+    def unsettled(self) -> set[str]:
+        """The paths whose last change may not be committed."""
+        return self.unconfirmed | {self.log}
+
+    def recover(self, folder: Folder) -> None:
+        """Continues with the files that an interruption has left in a folder at rest. Confirmed ones must be unchanged."""
+        doubtful = self.doubtful | self.unsettled()
+        found = {path: known for path, known in folder.digests().items() if path.startswith(self.top + "/")}
+        lines = folder.read(self.log) if self.log in found else b""
+        assert lines.startswith(self.confirmed_lines) or self.log in self.unconfirmed, f"{self.log} has lost confirmed lines"
+        for path in {path for path, _ in found.items() ^ self.expected().items()} - {self.log}:
+            assert {path, CONFLICT_MARK.sub("", path)} & doubtful, f"{path} was confirmed, and has changed by itself"
+            self.files.pop(path, None)
+            self.unconfirmed.add(path)
+            if path in found:
+                self.note(path, folder.read(path))
+        self.log, self.lines = self.log if self.log in found else "", bytearray(lines)
+        self.confirmed_lines = self.confirmed_lines if lines.startswith(self.confirmed_lines) else b""
+        self.is_interrupted, self.doubtful = False, set()
 
     def work(self) -> None:
         with self.changing:
-            for _ in range(0 if self.is_retired else self.chance.randint(1, 4)):
+            for _ in range(self.chance.randint(1, 4) if self.is_working() else 0):
                 self.change()
-            if not self.is_retired and self.chance.random() < 0.7:
+            if self.is_working() and self.chance.random() < 0.7:
                 self.confirm(10)
 
     def append(self) -> None:
         with self.appending:
-            if self.is_retired:
+            if not self.is_working():
                 return
             if not self.log:
                 self.log, self.lines = f"{self.top}/log{self.changes}", bytearray()
@@ -125,11 +160,16 @@ class Writer:
             with self.appending:
                 log, lines = self.log, bytes(self.lines)
             answer = self.folder.ask("/v1/sync", {"timeoutMillis": 1000 * seconds}, seconds + 10)
-            if answer.get("done"):
-                self.ledger += [Confirmed(answer["index"], path, *self.files.get(path, (None, 0))) for path in self.unconfirmed]
+            if answer.get("done") and not self.is_interrupted:
+                # `sync` names the files that it has left out, as docs/guarantees.md says.
+                changing = {one["path"] for one in answer.get("changing", ())}
+                log = "" if log in changing else log
+                self.confirmed_lines = lines if log else self.confirmed_lines
+                self.ledger += [Confirmed(answer["index"], path, *self.files.get(path, (None, 0)))
+                                for path in self.unconfirmed - changing]
                 self.ledger += [Confirmed(answer["index"], log, digest(lines), len(lines), True)] if log else []
-                self.unconfirmed = set()
-            return bool(answer.get("done"))
+                self.unconfirmed &= changing
+            return bool(answer.get("done")) and not answer.get("changing")
 
     # --- changes ---
 
@@ -166,8 +206,7 @@ class Writer:
         return self.chance.randbytes(int(low * (high / low) ** self.chance.random()))
 
     def read(self, path: str) -> bytes:
-        with open(self.at(path), "rb") as file:
-            content = file.read()
+        content = self.folder.read(path)
         if digest(content) != self.files[path][0]:
             raise AssertionError(f"{path} has changed under its only writer")
         return content
@@ -177,6 +216,7 @@ class Writer:
         self.unconfirmed.add(path)
 
     def save(self, path: str, content: bytes) -> None:
+        self.unconfirmed.add(path)
         os.makedirs(os.path.dirname(self.at(path)), exist_ok=True)
         with open(self.at(path), "wb") as file:
             file.write(content)
@@ -190,6 +230,7 @@ class Writer:
         """In the middle, or at the end."""
         before, part = self.read(path), self.chance.randbytes(self.chance.choice((10, 5_000, 300_000)))
         offset = self.chance.choice((len(before), self.chance.randrange(len(before) + 1)))
+        self.unconfirmed.add(path)
         with open(self.at(path), "r+b") as file:
             file.seek(offset)
             file.write(part)
@@ -199,16 +240,17 @@ class Writer:
         return [path for path in self.files if path == top or path.startswith(top + "/")]
 
     def move(self, old: str, new: str) -> None:
+        moved = {path: new + path[len(old):] for path in self.below(old)}
+        self.unconfirmed |= {*moved, *moved.values()}
         os.rename(self.at(old), self.at(new))
-        for path in self.below(old):
-            self.files[new + path[len(old):]] = self.files.pop(path)
-            self.unconfirmed |= {path, new + path[len(old):]}
+        for path, target in moved.items():
+            self.files[target] = self.files.pop(path)
 
     def delete(self, top: str) -> None:
+        self.unconfirmed.update(self.below(top))
         (shutil.rmtree if os.path.isdir(self.at(top)) else os.remove)(self.at(top))
         for path in self.below(top):
             del self.files[path]
-            self.unconfirmed.add(path)
 
     def change_tree(self) -> None:
         trees = sorted({"/".join(path.split("/")[:2]) for path in self.files if path.startswith(f"{self.top}/tree")})
@@ -227,4 +269,50 @@ class Writer:
             if len(self.lines) > LOG_BYTES_MAX:
                 self.note(self.log, self.lines)
                 self.move(self.log, self.new_name("f"))
-                self.log, self.lines = "", bytearray()
+                self.log, self.lines, self.confirmed_lines = "", bytearray(), b""
+
+
+class Rival:
+    """Saves the same few files as the rivals on the other servers. Thread-safe."""
+
+    def __init__(self, folder: Folder, seed: int, ledger: list[Confirmed]) -> None:
+        self.folder, self.ledger, self.chance = folder, ledger, random.Random(seed)
+        # The digests of the contents that it has overwritten or deleted.
+        self.destroyed: set[str] = set()
+        self.saves = 0
+        self.saving = threading.RLock()
+
+    def save(self) -> None:
+        """Once `sync` has answered, the bytes must be committed: as the file, or as a conflict copy."""
+        with self.saving:
+            since = self.folder.ask("/v1/status").get("appliedIndex")
+            directory = os.path.join(self.folder.path, COMMON)
+            os.makedirs(directory, exist_ok=True)
+            for name in filter(CONFLICT_MARK.search, os.listdir(directory)):
+                self.remember(name)
+                with contextlib.suppress(FileNotFoundError):
+                    os.remove(os.path.join(directory, name))
+            name = f"document{self.chance.randrange(COMMON_FILES)}"
+            content = self.chance.randbytes(self.chance.choice((200, 100_000)))
+            written = self.chance.choice((name, f"{name}.{digest(content)[:8]}.tmp"))
+            self.remember(name)
+            with open(os.path.join(directory, written), "wb") as file:
+                file.write(content)
+            if written != name:
+                os.rename(os.path.join(directory, written), os.path.join(directory, name))
+            self.saves += 1
+            if since is not None:
+                self.confirm(content, since)
+
+    def remember(self, name: str) -> None:
+        with contextlib.suppress(FileNotFoundError):
+            self.destroyed.add(digest(self.folder.read(f"{COMMON}/{name}")))
+
+    def confirm(self, content: bytes, since: int) -> None:
+        answer = self.folder.ask("/v1/sync", {"timeoutMillis": 10_000}, 20)
+        listed = self.folder.ask(f"/v1/changes?since={since}&agreed=true&limit=10000") if answer.get("done") else {}
+        if "changes" in listed and listed["index"] >= answer["index"]:
+            commits = [one for one in listed["changes"] if one.get("digest") == "01" + digest(content)]
+            assert commits and commits[0]["index"] <= answer["index"], \
+                f"sync in {self.folder.path} has answered {answer} before {digest(content)} was committed: {commits}"
+            self.ledger.append(Confirmed(commits[0]["index"], commits[0]["path"], digest(content), len(content)))
