@@ -51,7 +51,7 @@ final class Routes {
             undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
-            hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
+            olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
             builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """

@@ -16,9 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,6 +47,8 @@ final class WayOfAnEditIT {
     private final FatalErrors fatal = new FatalErrors();
 
     private final Map<String, Station> way = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    private final Set<Path> withSession = new HashSet<>();
 
     private record Station(String name, String thread, String type) {}
 
@@ -73,8 +77,13 @@ final class WayOfAnEditIT {
             return false;
         }
         boolean isLeading = before.role().equals("leader");
-        save("hello" + before.appliedIndex(), home.resolve(isLeading ? "b" : "a"), home.resolve(isLeading ? "a" : "b"));
-        return a.status().term() == before.term() && a.status().role().equals(before.role());
+        Path follower = home.resolve(isLeading ? "b" : "a");
+        // A node's first change is preceded by the commit that opens its session.
+        boolean hasSession = !withSession.add(follower);
+        save("hello" + before.appliedIndex(), follower, home.resolve(isLeading ? "a" : "b"));
+        return hasSession
+                && a.status().term() == before.term()
+                && a.status().role().equals(before.role());
     }
 
     private void save(String name, Path follower, Path leader) throws IOException {

@@ -203,6 +203,11 @@ final class Node {
         Shell.in(home, "prlimit --pid " + running().pid() + " --nofile=" + count + ":");
     }
 
+    /// @param bytes a number, or `unlimited`
+    void limitFileSize(String bytes) throws IOException, InterruptedException {
+        Shell.in(home, "prlimit --pid " + running().pid() + " --fsize=" + bytes + ":");
+    }
+
     private Path proc(String file) {
         return Path.of("/proc", Long.toString(running().pid()), file);
     }

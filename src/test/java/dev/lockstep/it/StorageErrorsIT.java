@@ -134,6 +134,23 @@ final class StorageErrorsIT {
     }
 
     @Test
+    void writeErrorOtherThanAFullDiskIsListedAndRetried() throws Exception {
+        found(Disk.ext4(home, "small", 256));
+        victim.limitFileSize("9000000");
+        area.write(other, "large", new SelfDescribing("large", 1, 10_000_000).bytes());
+        Await.until(
+                "the error is listed",
+                SOON,
+                () -> victim.status().get("unplaceable").toString().contains("a write error"));
+        byte[] later = new SelfDescribing("later", 1, 3_000).bytes();
+        area.write(other, "later", later);
+        area.awaitContent(victim, "later", later);
+
+        victim.limitFileSize("unlimited");
+        area.awaitSameAndKept(SOON);
+    }
+
+    @Test
     void diskWithoutInodesHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.madeBy(home, "few", 96, "mkfs.ext4 -q -F -N 700"));
         Path filler = Files.createDirectory(disk.root().resolve("filler"));

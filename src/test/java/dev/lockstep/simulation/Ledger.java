@@ -247,7 +247,13 @@ final class Ledger {
     BeforeLoss beforeRestore(SimulatedMachine machine) {
         Inode undone = machine.disk().findOrNull(machine.state(), UndoneFiles.DIRECTORY);
         if (undone != null) {
-            Oracle.eachFile(undone, RelativePath.ROOT, (_, inode) -> restoredAway.add(digests.of(inode)));
+            Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
+                restoredAway.add(digests.of(inode));
+                // The copy of a file that was appended to has only the new bytes, so its digest names no version.
+                if (path.toString().contains(".added-after-")) {
+                    restoredAway.addAll(written.getOrDefault(machine, Set.of()));
+                }
+            });
         }
         return beforeLoss(machine);
     }
