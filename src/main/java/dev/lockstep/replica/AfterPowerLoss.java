@@ -85,7 +85,9 @@ final class AfterPowerLoss {
             Item item, RelativePath path, @Nullable IndexRecord base) {}
 
     /// @param revision that the file holds, whole or torn
-    private record Diagnosis(@Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate) {}
+    /// @param isNamedByProgram whether a program gave the file its name, and that waits for its commit
+    private record Diagnosis(
+            @Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate, boolean isNamedByProgram) {}
 
     /// The fate of the bytes in a file.
     private enum Fate {
@@ -157,11 +159,19 @@ final class AfterPowerLoss {
         Item item = file.item();
         IndexRecord base = file.base();
         Optional<HistoryRecord> revision = provenRevision(item, file.path());
+        boolean isNamed = waiting.hasName(item) && (base == null || !isMovedAway(base, file));
         if (base != null && isEdit(item, base, revision)) {
-            return new Diagnosis(base, revision, Fate.EDIT);
+            return new Diagnosis(base, revision, Fate.EDIT, isNamed);
         }
         boolean isUnknown = base != null && revision.isEmpty() && isWorthKeeping(item, base, file.path());
-        return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED);
+        return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
+    }
+
+    /// The note of a name is outdated if a later commit has moved the entry away from there: the loss has undone this
+    /// node's own rename.
+    private boolean isMovedAway(IndexRecord base, Doubtful file) {
+        return !base.diskName().equals(file.item().diskName())
+                && base.id().equals(recent().byOldPath().get(file.path()));
     }
 
     /// A note is outdated if the file holds a later revision, or the remains of one that this node has proposed: the
@@ -333,7 +343,7 @@ final class AfterPowerLoss {
         }
         IndexRecord base = record == null ? diagnosis.base() : record;
         if (record != null) {
-            index.put(repaired(item, record, diagnosis.fate()));
+            index.put(repaired(item, record, diagnosis));
             observation.refresh(item.inode());
         } else if (diagnosis.fate() == Fate.REPLACED
                 && (base != null || diagnosis.revision().isPresent())) {
@@ -350,10 +360,10 @@ final class AfterPowerLoss {
 
     /// The record by which the next plan proposes the programs' changes to the file, and reverts the rest. A file with
     /// an old revision is replaced or removed.
-    private IndexRecord repaired(Item item, IndexRecord record, Fate fate) {
+    private IndexRecord repaired(Item item, IndexRecord record, Diagnosis diagnosis) {
         IndexRecord old = item.record(record.id(), Revision.NONE, record.isSpare());
-        boolean isOwn = waiting.hasName(item) || waiting.hasAttributes(item);
-        IndexRecord base = switch (fate) {
+        boolean isOwn = diagnosis.isNamedByProgram() || waiting.hasAttributes(item);
+        IndexRecord base = switch (diagnosis.fate()) {
             case EDIT -> record;
             case CONFLICT_COPY -> record.holding(record.content(), Revision.NONE);
             case REPLACED ->
@@ -361,7 +371,7 @@ final class AfterPowerLoss {
                         ? record.with(waiting.hasAttributes(item) ? record.attributes() : item.attributes())
                         : old;
         };
-        return base.at(waiting.hasName(item) ? record.diskName() : item.diskName());
+        return base.at(diagnosis.isNamedByProgram() ? record.diskName() : item.diskName());
     }
 
     private boolean isWorthKeeping(Item item, IndexRecord base, RelativePath path) {

@@ -25,21 +25,22 @@ record RecentRevisions(Map<Long, HistoryRecord> byMtime, Map<RelativePath, Entry
     static RecentRevisions since(Catalog catalog, long syncedIndex) {
         RecentRevisions found = new RecentRevisions(new HashMap<>(), new HashMap<>());
         return catalog.walk(view -> {
-            view.supersededSince(syncedIndex, COUNT_MAX).forEach(found::add);
+            view.supersededSince(syncedIndex, COUNT_MAX).forEach(revision -> found.add(revision, syncedIndex));
             FirstInOrder<Entry> changed = new FirstInOrder<>(Comparator.comparing(Entry::changed), COUNT_MAX);
             view.forEachEntry(entry -> {
                 if (entry.content() instanceof Content.File && entry.changed().logIndex() > syncedIndex) {
                     changed.add(entry);
                 }
             });
-            changed.toList().forEach(entry -> view.latest(entry).ifPresent(found::add));
+            changed.toList()
+                    .forEach(entry -> view.latest(entry).ifPresent(revision -> found.add(revision, syncedIndex)));
             return found;
         });
     }
 
-    private void add(HistoryRecord revision) {
+    private void add(HistoryRecord revision, long syncedIndex) {
         revision.state().ifPresent(state -> byMtime.put(state.attributes().mtimeNanos(), revision));
-        if (revision.what() == HistoryRecord.What.MOVED) {
+        if (revision.what() == HistoryRecord.What.MOVED && revision.revision().logIndex() > syncedIndex) {
             revision.path().ifPresent(old -> byOldPath.putIfAbsent(old, revision.entry()));
         }
     }

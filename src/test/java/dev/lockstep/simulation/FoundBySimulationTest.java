@@ -1140,4 +1140,18 @@ final class FoundBySimulationTest {
             assertHolds(new Setting(seed, 3, 1000000, false, Long.MAX_VALUE, 2000000, false, false, false, true));
         }
     }
+
+    /// The sync point has noted the name of the new file. The loss undoes the rename that another node has ordered
+    /// since.
+    @Test
+    void nameOfANewFileIsNoRenameAfterItsEntryWasMoved() {
+        acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
+        acts(721.003, 2, new UserStep.Open(2, at(".#b/.~lock.a#"), UserStep.Opening.TRUNCATE), 16);
+        acts(2099.506, 4, new UserStep.Open(9000001, at(".a.swp"), UserStep.Opening.TRUNCATE), 4);
+        acts(2099.506, 4, new UserStep.Write(9000001, 9000002, 1), 5);
+        acts(2561.009, 4, new UserStep.Open(9000005, at(".a.swp"), UserStep.Opening.TRUNCATE), 0);
+        acts(2723.920, 2, new UserStep.Rename(at(".a.swp"), at(".a.swp.1"), RenameMode.REPLACE), 0);
+        happens(3023.222, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(9100671, 4, 1000000, true, 5, 200000000, true, true, false, true));
+    }
 }

@@ -49,6 +49,8 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<Digest, Integer>> standing = new HashMap<>();
     /// Contents that were history somewhere, with those machines.
     private final Map<Digest, Set<SimulatedMachine>> historic = new HashMap<>();
+    /// By machine, the contents that came into its state directory or with its log.
+    private final Map<SimulatedMachine, Set<Digest>> received = new HashMap<>();
     private final Set<SimulatedMachine> restored = new HashSet<>();
     private final Growth growth;
     private int lastNumber;
@@ -441,6 +443,9 @@ final class Ledger {
     }
 
     private void noteHistory(SimulatedMachine machine, SimulatedFolderRoot to, RelativePath target) {
+        if (target.parent().equals(RelativePath.of("staged"))) {
+            received(machine, digests.of(machine.disk().there(to.top(), target)));
+        }
         if (target.parent().equals(HISTORY)) {
             historic.computeIfAbsent(digests.of(machine.disk().there(to.top(), target)), _ -> new HashSet<>())
                     .add(machine);
@@ -472,19 +477,32 @@ final class Ledger {
         return List.copyOf(settled);
     }
 
-    /// Whether a content stood on every node, and programs destroyed it on every node before any held it as
+    void received(SimulatedMachine machine, Digest digest) {
+        received.computeIfAbsent(machine, _ -> new HashSet<>()).add(digest);
+    }
+
+    /// Whether programs destroyed a content on every server that ever had it, and on a majority, before any held it as
     /// history: nobody is asked before a program writes into its own file. A restore of the other holder has the
     /// same effect, until the content is copied again.
     boolean isDestroyedEverywhere(Digest digest) {
         List<SimulatedMachine> servers = simulation.machines().stream()
                 .filter(machine -> !machine.isWitness())
                 .toList();
+        boolean isOnMajority = 2
+                        * servers.stream()
+                                .filter(machine -> isDestroyedAt(machine, digest))
+                                .count()
+                > servers.size();
         return restored.containsAll(historic.getOrDefault(digest, Set.of()))
                 && servers.stream().anyMatch(machine -> isDestroyedAt(machine, digest))
                 && servers.stream()
                         .allMatch(machine -> isDestroyedAt(machine, digest)
                                 || restored.contains(machine)
-                                || (!restored.isEmpty() && !wasInFolder(machine, digest)));
+                                || (!wasInFolder(machine, digest)
+                                        && (!restored.isEmpty()
+                                                || (isOnMajority
+                                                        && !received.getOrDefault(machine, Set.of())
+                                                                .contains(digest)))));
     }
 
     private boolean isDestroyedAt(SimulatedMachine machine, Digest digest) {

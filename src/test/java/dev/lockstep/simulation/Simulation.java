@@ -487,6 +487,8 @@ final class Simulation {
                 }
             }
         }
+        proposal(logIndex)
+                .ifPresent(one -> one.contents().forEach(bytes -> ledger.received(machine, Digest.of(bytes))));
         tell(machine, "applied", listener == null ? logIndex : logIndex + " " + text(logIndex));
     }
 
