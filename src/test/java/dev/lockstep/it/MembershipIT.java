@@ -185,7 +185,7 @@ final class MembershipIT {
         three.start("node");
         Server clone = servers.add();
         Shell.Ended refused = clone.runAfter(
-                "mount --bind %s %s".formatted(image, home),
+                "mount --bind %s %s; ".formatted(image, home),
                 "node",
                 "--config",
                 three.configuration().toString(),

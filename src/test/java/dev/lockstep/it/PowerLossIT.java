@@ -187,13 +187,35 @@ final class PowerLossIT {
                     }
                 }
             }
-            synced.forEach((path, sequence) -> {
-                if (!torn.contains(path) && !standing.contains(path.substring(0, path.indexOf('-')) + " " + sequence)) {
-                    wrong.add("lost: " + path + " sequence " + sequence);
+            for (Map.Entry<String, Integer> one : synced.entrySet()) {
+                String path = one.getKey();
+                if (!torn.contains(path)
+                        && !standing.contains(path.substring(0, path.indexOf('-')) + " " + one.getValue())) {
+                    Await.until(
+                            node.id() + " has sequence " + one.getValue() + " in the log of " + path + " after " + when,
+                            SOON,
+                            () -> isUndone(node, path, one.getValue()));
                 }
-            });
+            }
             assertThat(wrong).as("on %s after %s", node.id(), when).isEmpty();
         }
+    }
+
+    private static boolean isUndone(Node node, String path, int sequence) throws IOException, InterruptedException {
+        for (JsonNode line : node.face().history(path).get("revisions")) {
+            if (line.get("what").asString().equals("undone")) {
+                byte[] kept = node.face()
+                        .bytes("/v1/files/" + path + "?revision="
+                                + line.get("revision").asString())
+                        .body();
+                if (SelfDescribing.of(kept)
+                        .filter(version -> version.sequence() == sequence)
+                        .isPresent()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// After a loss the log wins, also if its revision is no whole version: the writer's own node may have
