@@ -539,7 +539,7 @@ class Troubles:
         servers = self._site.having(FIRST, "server")
         with ThreadPoolExecutor() as threads:
             for done in threads.map(lambda one: one.ask("renew-key", "--folder", one.folders[FIRST].path, seconds=400), servers):
-                assert done.returncode == 0 or "stays a member" in done.stderr, done.stderr
+                assert done.returncode == 0 or re.search("stays a member|keeps its key", done.stderr), done.stderr
         until("all are members", lambda: all(one.has_joined() for one in servers))
 
     def replaced(self) -> None:

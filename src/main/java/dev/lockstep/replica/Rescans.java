@@ -59,6 +59,8 @@ final class Rescans implements TurnTaker {
         } else {
             // The scan has to know which files count as missing.
             continueComparison(new Differences(catalog, index, true), scans::folder);
+            // The recovery may give a directory a new record. The records below the old one are in no listing then.
+            recovery.whenDone(this::compareWithCatalog);
         }
     }
 
