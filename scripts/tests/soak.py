@@ -33,6 +33,7 @@ import tempfile
 import threading
 import time
 import urllib.parse
+import uuid
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
@@ -115,10 +116,11 @@ class Machine(Server):
     def boot(self) -> None:
         """The node sees a new boot id and boot time. Programs may begin to write before it runs."""
         self.mount()
-        self.environment["LOCKSTEP_JAVA_OPTS"] = f"-Dlockstep.bootId={time.time_ns()}"
-        with open("/proc/stat") as real, open(self.home + ".stat", "w") as shown:
+        with open("/proc/stat") as real, open(self.home + ".stat", "w") as shown, open(self.home + ".boot", "w") as boot:
+            boot.write(f"{uuid.uuid4()}\n")
             shown.write(re.sub(r"btime \d+", f"btime {int(time.time()) + 1}", real.read()))
-        self.launcher = ["sh", "-c", 'mount --bind "$0" /proc/stat && exec "$@"', shown.name]
+        shown_by_kernel = 'mount --bind "$0.stat" /proc/stat && mount --bind "$0.boot" /proc/sys/kernel/random/boot_id'
+        self.launcher = ["sh", "-c", shown_by_kernel + ' && exec "$@"', self.home]
         self.start("node")
         time.sleep(BOOT_SECONDS)
 
