@@ -65,7 +65,7 @@ final class OlderDisks implements TurnTaker {
         List<List<Step.ProposedChange>> edits = new ArrayList<>();
         for (List<Step.ProposedChange> group : groups) {
             List<Step.ProposedChange> dropped =
-                    group.stream().filter(files::isOutdated).toList();
+                    files.among(group);
             if (dropped.isEmpty()) {
                 edits.add(group.stream().map(files::withTrueBase).toList());
             } else {

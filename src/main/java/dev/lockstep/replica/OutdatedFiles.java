@@ -1,5 +1,10 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.index.Inode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.index.Codec;
@@ -71,6 +76,7 @@ final class OutdatedFiles {
                 line.before()
                         .ifPresent(old -> superseded.add(
                                 checksum(line.from().orElse(line.path()), old.content(), old.attributes())));
+                line.from().filter(_ -> line.entry().content().isDirectory()).ifPresent(from -> superseded.add(movedAway(from)));
             }
         }
         return !JournalLine.isFull(lines, LINES_AT_ONCE);
@@ -87,13 +93,43 @@ final class OutdatedFiles {
                         .value();
     }
 
+    private static long movedAway(RelativePath directory) {
+        return new Checksum().add(directory.toBytes()).value();
+    }
+
+    /// The entries in a moved directory have no lines in the journal.
+    private boolean isInMovedDirectory(RelativePath path) {
+        for (RelativePath above = path.parent(); !above.isRoot(); above = above.parent()) {
+            if (superseded.contains(movedAway(above))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The outdated changes of one proposal, and the new directories above them. A file below a directory without a
+    /// record would count as moved there, and be new again. A directory with other files returns with these.
+    List<Step.ProposedChange> among(List<Step.ProposedChange> group) {
+        Set<Inode> above = new HashSet<>();
+        List<Step.ProposedChange> outdated = new ArrayList<>();
+        for (Step.ProposedChange proposed : group.reversed()) {
+            boolean isNew = proposed.change() instanceof Change.Put put && put.entry().isEmpty();
+            if (isOutdated(proposed) || (isNew && above.contains(proposed.agreed().getFirst().inode()))) {
+                outdated.add(proposed);
+                proposed.agreed().stream().filter(_ -> isNew).forEach(file -> above.add(file.diskName().directory()));
+            }
+        }
+        return outdated.reversed();
+    }
+
     /// Whether the change would only revert a commit that the disk lacks. Deletions all count so: nothing
     /// distinguishes them from files that the restore has taken.
-    boolean isOutdated(Step.ProposedChange proposed) {
+    private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
             return disk(proposed.agreed().getFirst()) != null
                     && (put.entry().isEmpty() || hasNewerBase(proposed, put))
-                    && superseded.contains(checksum(put.entryPath().path(), put.content(), put.attributes()));
+                    && (superseded.contains(checksum(put.entryPath().path(), put.content(), put.attributes()))
+ || (put.content().isDirectory() && isInMovedDirectory(put.entryPath().path())));
         }
         boolean isDeletion = Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
         return proposed.agreed().stream()

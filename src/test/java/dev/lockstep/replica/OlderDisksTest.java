@@ -137,6 +137,47 @@ final class OlderDisksTest {
     }
 
     @Test
+    void directoriesBelowOneThatWasMovedSinceDoNotReturn() throws Exception {
+        Files.createDirectories(solo.folder.resolve("tree/full"));
+        Files.createDirectories(solo.folder.resolve("tree/empty"));
+        Files.writeString(solo.folder.resolve("tree/full/file"), "new");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        solo.stopInOrder();
+        copy(solo.folder, home.resolve("backup"));
+        solo.start();
+        solo.peerMoves("tree", "moved/tree");
+        solo.peerDeletes("moved/tree/full/file");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        restoreWhileStopped();
+        long logIndex = solo.logIndex();
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.folder.resolve("tree")).doesNotExist();
+        assertThat(solo.folder.resolve("moved/tree/full")).isEmptyDirectory();
+        assertThat(solo.logIndex()).isEqualTo(logIndex);
+    }
+
+    @Test
+    void outdatedFileInANewDirectoryDoesNotBlockTheRestore() throws Exception {
+        restoreWhileStopped();
+        Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
+        Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.files()).containsEntry("renamed here/own", "made here").doesNotContainKey("deleted/file");
+    }
+
+    @Test
     void rollbackGivesTheClusterTheOlderFiles() throws Exception {
         restoreWhileStopped();
         solo.launch();
