@@ -164,7 +164,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void outdatedFileInANewDirectoryDoesNotBlockTheRestore() throws Exception {
+    void ownFileSurvivesInANewDirectoryWithAnOutdatedOne() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
