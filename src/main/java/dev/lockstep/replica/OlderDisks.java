@@ -64,8 +64,7 @@ final class OlderDisks implements TurnTaker {
         }
         List<List<Step.ProposedChange>> edits = new ArrayList<>();
         for (List<Step.ProposedChange> group : groups) {
-            List<Step.ProposedChange> dropped =
-                    files.among(group);
+            List<Step.ProposedChange> dropped = files.among(group);
             if (dropped.isEmpty()) {
                 edits.add(group.stream().map(files::withTrueBase).toList());
             } else {

@@ -1,14 +1,10 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.index.Inode;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
-
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.index.Codec;
 import dev.lockstep.index.IndexRecord;
+import dev.lockstep.index.Inode;
 import dev.lockstep.index.ProposalRecord;
 import dev.lockstep.index.SpillingSet;
 import dev.lockstep.model.Attributes;
@@ -22,8 +18,11 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import dev.lockstep.reconcile.Step;
 import dev.lockstep.scan.HeapBounds;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Distinguishes the outdated files on a disk that is older than the cluster from the edits that were made on it. A
@@ -76,7 +75,9 @@ final class OutdatedFiles {
                 line.before()
                         .ifPresent(old -> superseded.add(
                                 checksum(line.from().orElse(line.path()), old.content(), old.attributes())));
-                line.from().filter(_ -> line.entry().content().isDirectory()).ifPresent(from -> superseded.add(movedAway(from)));
+                line.from()
+                        .filter(_ -> line.entry().content().isDirectory())
+                        .ifPresent(from -> superseded.add(movedAway(from)));
             }
         }
         return !JournalLine.isFull(lines, LINES_AT_ONCE);
@@ -113,10 +114,14 @@ final class OutdatedFiles {
         Set<Inode> above = new HashSet<>();
         List<Step.ProposedChange> outdated = new ArrayList<>();
         for (Step.ProposedChange proposed : group.reversed()) {
-            boolean isNew = proposed.change() instanceof Change.Put put && put.entry().isEmpty();
-            if (isOutdated(proposed) || (isNew && above.contains(proposed.agreed().getFirst().inode()))) {
+            boolean isNew =
+                    proposed.change() instanceof Change.Put put && put.entry().isEmpty();
+            if (isOutdated(proposed)
+                    || (isNew && above.contains(proposed.agreed().getFirst().inode()))) {
                 outdated.add(proposed);
-                proposed.agreed().stream().filter(_ -> isNew).forEach(file -> above.add(file.diskName().directory()));
+                proposed.agreed().stream()
+                        .filter(_ -> isNew)
+                        .forEach(file -> above.add(file.diskName().directory()));
             }
         }
         return outdated.reversed();
@@ -129,7 +134,8 @@ final class OutdatedFiles {
             return disk(proposed.agreed().getFirst()) != null
                     && (put.entry().isEmpty() || hasNewerBase(proposed, put))
                     && (superseded.contains(checksum(put.entryPath().path(), put.content(), put.attributes()))
- || (put.content().isDirectory() && isInMovedDirectory(put.entryPath().path())));
+                            || (put.content().isDirectory()
+                                    && isInMovedDirectory(put.entryPath().path())));
         }
         boolean isDeletion = Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
         return proposed.agreed().stream()
