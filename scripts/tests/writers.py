@@ -127,7 +127,8 @@ class Writer:
         lines = folder.read(self.log) if self.log in found else b""
         assert lines.startswith(self.confirmed_lines) or self.log in self.unconfirmed, f"{self.log} has lost confirmed lines"
         for path in {path for path, _ in found.items() ^ self.expected().items()} - {self.log}:
-            assert {path, CONFLICT_MARK.sub("", path)} & doubtful, f"{path} was confirmed, and has changed by itself"
+            assert {path, CONFLICT_MARK.sub("", path)} & doubtful, (
+                f"{path} was confirmed, and has changed by itself to {found.get(path)}: {[one for one in self.ledger if one.path == path]}")
             self.files.pop(path, None)
             self.unconfirmed.add(path)
             if path in found:
