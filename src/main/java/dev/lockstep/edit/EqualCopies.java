@@ -181,8 +181,8 @@ public final class EqualCopies {
 
     /// @return empty if the copy has a content of its own, somebody has moved it, or it has to stay for now
     private Optional<Change> deletion(Catalog.View view, Entry copy) {
-        Optional<Entry> original =
-                Conflicts.original(view, copy).filter(file -> file.content().equals(copy.content()));
+        Optional<Entry> original = Conflicts.original(view, copy)
+                .filter(file -> file.content().equals(copy.content()) || wasJustEqual(view, copy, file));
         boolean isMoved = original.isPresent()
                 && view.latest(copy)
                         .filter(record -> record.what() == HistoryRecord.What.MOVED)
@@ -194,6 +194,20 @@ public final class EqualCopies {
         Change deletion = new Change.Delete(copy.id(), copy.revision(), unchangedCopy.entryPath());
         return Optional.of(
                 new Change.Conditional(List.of(unchangedCopy, expected(view, original.get())), List.of(deletion)));
+    }
+
+    /// The next release may replace the file before the deletion of a young copy is committed.
+    private boolean wasJustEqual(Catalog.View view, Entry copy, Entry original) {
+        boolean isYoung = view.latest(copy)
+                .filter(made -> made.what() == HistoryRecord.What.CONFLICT_COPY)
+                .filter(made -> Math.abs(clock.millis() - made.by().clockMillis()) < YOUNG.toMillis())
+                .isPresent();
+        return isYoung
+                && view.history(Objects.requireNonNull(view.path(original.id())), RECORDS_MAX).stream()
+                        .filter(record -> record.entry().equals(original.id())
+                                && record.revision().compareTo(copy.revision()) > 0)
+                        .flatMap(record -> record.state().stream())
+                        .anyMatch(state -> state.content().equals(copy.content()));
     }
 
     private boolean isDue(Catalog.View view, Entry copy, Entry original) {
