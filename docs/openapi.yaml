@@ -756,6 +756,21 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Trace'}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/state/{path}:
+    get:
+      operationId: pathState
+      tags: [State]
+      summary: On which servers a path is, and why it is not on the others
+      x-role: read
+      x-guests: as-on-disk
+      parameters:
+        - $ref: '#/components/parameters/path'
+      responses:
+        '200':
+          description: 'What `lockstep status PATH` prints'
+          content: {application/json: {schema: {$ref: '#/components/schemas/PathState'}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/folders:
     get:
       operationId: folders
@@ -1651,6 +1666,7 @@ components:
         isFindingMore: {type: boolean, description: 'Directories are still unread, so `pending` is too low'}
         toPlace: {type: integer}
         placedEntries: {type: integer}
+        waiting: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: Some pending changes that are held back, x-hidden-from-guests: true}
         unplaceable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
         noRoom: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that do not fit on a majority}
         unreadable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
@@ -1783,6 +1799,18 @@ components:
         stage: {type: string}
         ended: {type: integer, description: Milliseconds since 1970}
         tookMillis: {type: number}
+    PathState:
+      type: object
+      properties:
+        path: {type: string}
+        servers: {type: array, items: {$ref: '#/components/schemas/PathOnServer'}}
+    PathOnServer:
+      type: object
+      properties:
+        node: {type: string}
+        state: {type: string, enum: [there, not there, older version, ignored, not replicated, not committed, not placed, unknown]}
+        cause: {type: string, description: Empty if the state says it all, x-hidden-from-guests: true}
+        advice: {type: string, description: What to do; empty if nothing is to be done}
     Folders:
       type: object
       properties:

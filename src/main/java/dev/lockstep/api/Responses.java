@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.lockstep.cluster.LineTrial;
 import dev.lockstep.edit.Conflict;
 import dev.lockstep.node.EditTrace;
+import dev.lockstep.node.PathReport;
 import dev.lockstep.node.StateUse;
 import dev.lockstep.query.NameSearch;
 import dev.lockstep.verify.PathProblem;
@@ -67,6 +68,8 @@ public final class Responses {
     public record Trials(List<LineTrial> lines) {}
 
     public record Stages(List<EditTrace.TracedStage> stages) {}
+
+    public record OnServers(String path, List<PathReport.OnServer> servers) {}
 
     public record Copies(List<Conflict> conflicts) {}
 

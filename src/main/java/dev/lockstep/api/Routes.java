@@ -120,6 +120,7 @@ final class Routes {
         add("GET", "/v1/room", READ, NOTHING, REFUSED, state::room);
         add("GET", "/v1/tree", READ, NOTHING, REFUSED, state::tree);
         add("GET", "/v1/trace/", READ, NOTHING, asOnDisk(Wish.READ, TRACE), state::trace);
+        add("GET", "/v1/state/", READ, NOTHING, asOnDisk(Wish.READ, "path servers{node state advice}"), state::path);
         add("GET", "/v1/ignored/", READ, NOTHING, asOnDisk(Wish.READ, IGNORED), state::ignored);
     }
 

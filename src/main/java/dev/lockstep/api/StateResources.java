@@ -156,6 +156,16 @@ final class StateResources {
         call.json(new Responses.Stages(node.verification().trace().of(call.path())));
     }
 
+    void path(ApiCall call) throws IOException, InterruptedException {
+        RelativePath path = call.path();
+        if (path.isRoot()) {
+            call.error(HttpServletResponse.SC_BAD_REQUEST, "name a file or directory in the folder");
+            return;
+        }
+        call.json(new Responses.OnServers(
+                path.toString(), node.verification().paths().of(path)));
+    }
+
     void ignored(ApiCall call) throws IOException {
         if (call.clearance().isGuest()
                 && node.folderAccess().entry(IGNORE_FILE).isPresent()

@@ -111,11 +111,18 @@ public final class FolderContents {
     /// Makes the file durable that is proposed with a content, if there is one.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        if (own != null) {
-            try (FileHandle file = folder.openRead(own.path())) {
+        Stamp found = own == null ? null : folder.stat(own.path());
+        if (own != null && found != null && found.kind() == Kind.FILE) {
+            try (FileHandle file = folder.openFound(own.path())) {
                 file.datasync();
             }
         }
+    }
+
+    /// @return 0 if no file is proposed with that content
+    long proposedBytes(Digest digest) {
+        ProposedFile own = proposed.get(digest);
+        return own == null ? 0 : own.stamp().sizeBytes();
     }
 
     /// Whether a change with this content is being copied or proposed.

@@ -2,6 +2,7 @@ package dev.lockstep.folder;
 
 import dev.lockstep.model.RelativePath;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// An open regular file, from [FolderRoot#openRead] (read-only) or [FolderRoot#createExclusive]. It remains the
 /// same file when it is renamed. Any thread; there is no current position, every call names its own.
@@ -66,6 +67,11 @@ public interface FileHandle extends Rights, AutoCloseable {
     ///     and some processes cannot be searched
     /// @throws IllegalStateException if this handle itself is open for writing
     boolean hasOpenWriters() throws FolderException;
+
+    /// The processes that have the file open for writing, each as "name (pid 123)", as far as they can be found.
+    default List<String> writingPrograms() throws FolderException {
+        return List.of();
+    }
 
     /// Like [#hasOpenWriters], but programs that open the file for writing later wait until this handle is closed.
     ///

@@ -1,5 +1,7 @@
 package dev.lockstep.folder;
 
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Escaped;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Finds out from proc(5) whether a process has a file open for writing, for file systems without leases. Takes
@@ -40,6 +43,26 @@ final class ProcWriters {
         } catch (IOException | UncheckedIOException | java.nio.file.DirectoryIteratorException unreadable) {
             return Found.UNKNOWN;
         }
+    }
+
+    /// The processes that have a regular file open for writing, each as "name (pid 123)". Those that cannot be read are
+    /// left out.
+    ///
+    /// @param file with the kernel's device number
+    static List<String> programs(Stamp file) {
+        List<String> programs = new ArrayList<>();
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
+            for (Path process : processes) {
+                if (in(process, file) == Found.SOME) {
+                    Bytes line = Bytes.wrap(Files.readAllBytes(process.resolve("comm")));
+                    programs.add(Escaped.of(line.slice(0, Math.max(0, line.size() - 1))) + " (pid "
+                            + process.getFileName() + ")");
+                }
+            }
+        } catch (IOException | UncheckedIOException | java.nio.file.DirectoryIteratorException ended) {
+            // The names are only an explanation.
+        }
+        return programs;
     }
 
     private static Found in(Path process, Stamp file) {

@@ -27,6 +27,14 @@ public final class LockFiles {
 
     private LockFiles() {}
 
+    /// Includes the empty `*.lock` files of other programs. One with content may be a list of dependencies.
+    public static boolean isLock(Name name, Content content) {
+        return isOne(name, content)
+                || (content instanceof Content.File file
+                        && file.sizeBytes() == 0
+                        && name.toString().endsWith(".lock"));
+    }
+
     public static boolean isOne(Name name, Content content) {
         byte first = name.bytes().at(0);
         if (first != '.' && first != '~') {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param watch           `ok` or `degraded`
 /// @param watchReason     reason why the watch is degraded
 /// @param deletionsHalted reason why deletions are halted; null if they are proposed
+/// @param waiting         some of the pending changes that are held back, with the reason
 /// @param olderFolder     whether that is because the folder was restored to an older state; then all changes wait
 /// @param missing         number of missing entries, if deletions are halted because of them; else 0
 /// @param placedEntries   number of entries placed since the start
@@ -53,6 +54,7 @@ public record NodeStatus(
         long snapshotIndex,
         int pending,
         List<String> pendingPaths,
+        List<PathProblem> waiting,
         boolean isFindingMore,
         int toPlace,
         long placedEntries,
@@ -90,6 +92,7 @@ public record NodeStatus(
         SelfCheck.State selfCheck) {
     public NodeStatus {
         pendingPaths = List.copyOf(pendingPaths);
+        waiting = List.copyOf(waiting);
         unplaceable = List.copyOf(unplaceable);
         noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);

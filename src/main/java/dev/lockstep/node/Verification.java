@@ -26,9 +26,16 @@ public final class Verification {
     private final DeepVerify deepVerify;
     private final CatalogComparison catalogs;
     private final EditTrace trace;
+    private final PathReport paths;
     private final OwnChecks own;
 
-    Verification(ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
+    Verification(
+            ThisRun run,
+            Endpoint endpoint,
+            Storage storage,
+            Agreement agreement,
+            Replication replication,
+            IgnoreCheck rules) {
         FolderReplica replica = replication.replica();
         FolderIndex index = storage.stores().index();
         Members members = agreement.members();
@@ -48,6 +55,13 @@ public final class Verification {
                 questions);
         this.catalogs = agreement.comparison();
         this.trace = new EditTrace(run.node(), replica, questions, InstantSource.system());
+        this.paths = new PathReport(
+                run.node(),
+                storage.folder(),
+                replica,
+                withFolder,
+                new PathReport.Surroundings(
+                        rules, () -> agreement.consensus().status().hasQuorum(), replication.transfer()::receiving));
         this.own = new OwnChecks(
                 run,
                 storage.stores(),
@@ -73,6 +87,7 @@ public final class Verification {
                 case DeepVerify.DEEP -> deepVerify.serve(request);
                 case CatalogComparison.DIGESTS -> catalogs.encode();
                 case EditTrace.TRACE -> trace.answer(request);
+                case PathReport.STATE -> paths.answer(request);
                 case FolderComparison.TREE -> folders.tree(request);
                 default -> throw new IOException("no such call: " + method);
             };
@@ -88,6 +103,10 @@ public final class Verification {
 
     public FolderComparison folders() {
         return folders;
+    }
+
+    public PathReport paths() {
+        return paths;
     }
 
     public EditTrace trace() {

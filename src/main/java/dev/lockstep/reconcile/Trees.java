@@ -59,9 +59,9 @@ record Trees(
     }
 
     /// Whether the first version in the log wins, without a conflict copy.
-    boolean isGenerated(Item item) {
+    boolean isGenerated(Item item, EntryPath path) {
         return generated.contains(
-                entryPath(item.diskName()).path(),
+                path.path(),
                 item.content(),
                 name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }

@@ -9,7 +9,6 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.reconcile.Arrivals;
 import dev.lockstep.reconcile.ProposedFiles;
 import dev.lockstep.replica.DeferredEntries.Position;
 import dev.lockstep.scan.Observation;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -48,6 +48,7 @@ final class BacklogWindow implements TurnTaker {
     private final Observation observation;
     private final ProposedFiles undecided;
     private final Backlog backlog;
+    private final AgreedPaths agreed;
     private final DeferredEntries deferred;
     private final Steps steps;
     private final BooleanSupplier isFirstScanDone;
@@ -74,6 +75,7 @@ final class BacklogWindow implements TurnTaker {
         this.observation = shared.observation();
         this.undecided = shared.disk().undecided();
         this.backlog = shared.backlog();
+        this.agreed = shared.agreed();
         this.deferred = backlog.deferred();
         this.steps = steps;
         this.isFirstScanDone = isFirstScanDone;
@@ -155,11 +157,14 @@ final class BacklogWindow implements TurnTaker {
 
     private DeferredEntries.Deferred takeOut(Position position, @Nullable Entry entry, Optional<Problem> refusal) {
         EntryId id = position.id();
-        boolean isAwaited = Arrivals.isLacking(entry, index.main(id)) && !steps.isOpen(id, refusal);
+        DeferredEntries.Followers followers = steps.isOpen(id, refusal)
+                ? DeferredEntries.Followers.NONE
+                : DeferredEntries.Followers.of(entry, index.main(id));
+        OptionalInt ordered = steps.order().isPassedOver(id) ? OptionalInt.empty() : agreed.orderedKey(id);
         Optional<Backlog.Since> since = Optional.ofNullable(backlog.since(id));
         steps.forget(id);
         backlog.remove(id);
-        return new DeferredEntries.Deferred(position, since, isAwaited, refusal);
+        return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
 
     /// Loads the next entries if the window has too few that are being placed.
@@ -209,14 +214,20 @@ final class BacklogWindow implements TurnTaker {
         return backlog.size() < pass.entries() || nowNanos - endedNanos >= pauseNanos;
     }
 
-    /// Some entries that cannot be placed stay, so that the status lists them.
+    /// Some entries that cannot be placed stay, so that the status lists them. So do symlinks, for which deletions
+    /// wait.
     private void deferBlocked(List<Position> blocked) {
         int listed = 0;
+        int links = 0;
         for (Position position : blocked) {
             EntryId id = position.id();
             Optional<Problem> refusal = steps.refusal(id);
-            if (refusal.isEmpty() || ++listed > Math.min(FolderReplica.REFUSALS_MAX, entriesMax / 8)) {
-                deferred.addBlocked(takeOut(position, catalog.read(view -> view.entry(id)), refusal));
+            Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+            boolean isLink = entry != null && entry.content() instanceof Content.Symlink;
+            if (isLink
+                    ? ++links > entriesMax / 8
+                    : refusal.isEmpty() || ++listed > Math.min(FolderReplica.REFUSALS_MAX, entriesMax / 8)) {
+                deferred.addBlocked(takeOut(position, entry, refusal));
             }
         }
     }

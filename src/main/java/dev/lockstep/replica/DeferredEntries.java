@@ -1,21 +1,28 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.index.Codec;
+import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.SpillingMap;
+import dev.lockstep.index.SpillingSet;
 import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Content;
+import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
+import dev.lockstep.order.DirectoriesAbove;
+import dev.lockstep.reconcile.Arrivals;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 /// The part of the [Backlog] that no plan looks at for now: entries that are still to be placed, in the order of their
@@ -32,20 +39,33 @@ final class DeferredEntries {
                 Codec.ENTRY.writer().accept(out, at.id());
             },
             in -> new Position(REVISION.reader().apply(in), Codec.ENTRY.reader().apply(in)));
+    private static final Codec<InDirectory> IN_DIRECTORY = new Codec<>(
+            (out, at) -> {
+                Codec.putSigned(out, at.directory());
+                POSITION.writer().accept(out, at.position());
+            },
+            in -> new InDirectory((int) Codec.getSigned(in), POSITION.reader().apply(in)));
     private static final Codec<Deferred> DEFERRED = new Codec<>(DeferredEntries::write, DeferredEntries::read);
     private static final int REASON_BYTES_MAX = 1024;
 
     private final SpillingMap<Position, Deferred> inOrder;
     private final SpillingMap<EntryId, Revision> revisions;
     /// The directories of the entries that this pass has yet to reach, by the node that proposed them.
-    private final Map<Optional<NodeId>, Predecessors> predecessors = new HashMap<>();
+    private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
+
+    /// The entries in ordered directories.
+    private final SpillingSet<InDirectory> ordered;
     /// This pass continues after it; null once it has ended.
     private @Nullable Position cursor;
     private final LowestIndex placeable = new LowestIndex();
     private final LowestIndex refused = new LowestIndex();
+
+    /// The entries that deletions wait for.
+    private final LowestIndex arriving = new LowestIndex();
+
     private long awaited;
 
-    /// @param revision [Revision#NONE] if a comparison with the catalog has found the entry: those are in no order
+    /// @param revision see [CommitPositions]
     record Position(Revision revision, EntryId id) implements Comparable<Position> {
         static final Position START = new Position(Revision.NONE, EntryId.ROOT);
 
@@ -60,10 +80,45 @@ final class DeferredEntries {
         }
     }
 
+    private record InDirectory(int directory, Position position) implements Comparable<InDirectory> {
+        @Override
+        public int compareTo(InDirectory other) {
+            int order = Integer.compare(directory, other.directory);
+            return order != 0 ? order : position.compareTo(other.position);
+        }
+    }
+
+    /// The changes that wait for an entry.
+    enum Followers {
+        NONE,
+        /// The entry is a symlink.
+        DELETIONS,
+        /// See [Arrivals#isLacking].
+        DELETIONS_AND_SYMLINKS;
+
+        private static final List<Followers> ALL = List.of(values());
+
+        /// @param entry null if it was deleted
+        static Followers of(@Nullable Entry entry, @Nullable IndexRecord record) {
+            return Arrivals.isLacking(entry, record)
+                    ? DELETIONS_AND_SYMLINKS
+                    : entry != null && entry.content() instanceof Content.Symlink ? DELETIONS : NONE;
+        }
+    }
+
     /// @param since     empty if a comparison with the catalog has found the entry
-    /// @param isAwaited whether symlinks wait for it, see [Arrivals#isLacking]
+    /// @param ordered   see [AgreedPaths#orderedKey]
     /// @param refusal   why this node cannot place it
-    record Deferred(Position position, Optional<Backlog.Since> since, boolean isAwaited, Optional<Problem> refusal) {
+    record Deferred(
+            Position position,
+            Optional<Backlog.Since> since,
+            Followers followers,
+            OptionalInt ordered,
+            Optional<Problem> refusal) {
+        Deferred in(OptionalInt directory) {
+            return new Deferred(position, since, followers, directory, refusal);
+        }
+
         EntryId id() {
             return position.id();
         }
@@ -102,6 +157,7 @@ final class DeferredEntries {
     DeferredEntries(Workspace workspace, int memoryMax) {
         this.inOrder = workspace.map(POSITION, DEFERRED, memoryMax);
         this.revisions = workspace.map(Codec.ENTRY, REVISION, memoryMax);
+        this.ordered = workspace.set(IN_DIRECTORY, memoryMax);
     }
 
     // --- adding and taking ---
@@ -114,8 +170,8 @@ final class DeferredEntries {
         Position before = entry.position().before();
         cursor = cursor == null || before.compareTo(cursor) < 0 ? before : cursor;
         directory.ifPresent(path -> predecessors
-                .computeIfAbsent(entry.since().flatMap(Backlog.Since::node), _ -> new Predecessors())
-                .add(path, false));
+                .computeIfAbsent(entry.since().flatMap(Backlog.Since::node), _ -> new DirectoriesAbove<>())
+                .add(path, path));
     }
 
     /// Adds an entry that cannot be placed now. A later pass tries it again.
@@ -126,7 +182,7 @@ final class DeferredEntries {
     private void add(Deferred entry) {
         Deferred before = remove(entry.id());
         Deferred merged = before != null && before.logIndex() < entry.logIndex()
-                ? new Deferred(entry.position(), before.since(), entry.isAwaited(), entry.refusal())
+                ? new Deferred(entry.position(), before.since(), entry.followers(), entry.ordered(), entry.refusal())
                 : entry;
         inOrder.put(merged.position(), merged);
         revisions.put(merged.id(), merged.position().revision());
@@ -148,7 +204,18 @@ final class DeferredEntries {
     }
 
     private void count(Deferred entry, int by) {
-        awaited += entry.isAwaited() ? by : 0;
+        awaited += entry.followers() == Followers.DELETIONS_AND_SYMLINKS ? by : 0;
+        if (entry.followers() != Followers.NONE && entry.refusal().isEmpty()) {
+            arriving.count(entry.logIndex(), by);
+        }
+        entry.ordered().ifPresent(directory -> {
+            InDirectory key = new InDirectory(directory, entry.position());
+            if (by > 0) {
+                ordered.add(key);
+            } else {
+                ordered.remove(key);
+            }
+        });
         (entry.refusal().isPresent() ? refused : placeable).count(entry.logIndex(), by);
     }
 
@@ -199,10 +266,21 @@ final class DeferredEntries {
         return cursor != null && position.compareTo(cursor) > 0;
     }
 
-    /// The deferred files that a file at a position may have to wait for; null if there are none.
-    @Nullable
-    Predecessors before(Position position, Optional<NodeId> node) {
-        return isAhead(position) ? predecessors.get(node) : null;
+    /// The directories of the deferred files that a file at a position may have to wait for.
+    Optional<DirectoriesAbove<RelativePath>> before(Position position, Optional<NodeId> node) {
+        return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
+    }
+
+    Optional<Deferred> firstIn(RelativePath orderedDirectory) {
+        return ordered.after(new InDirectory(orderedDirectory.hashCode(), Position.START), 1).stream()
+                .filter(first -> first.directory() == orderedDirectory.hashCode())
+                .findFirst()
+                .map(first -> inOrder.get(first.position()));
+    }
+
+    /// Whether a file or symlink of a commit up to the log index may still be placed.
+    boolean isAnyArriving(long logIndex) {
+        return arriving.before() < logIndex;
     }
 
     boolean isAnyAwaited() {
@@ -238,7 +316,9 @@ final class DeferredEntries {
             out.putLong(since.nanos());
             put(out, Bytes.utf8(since.node().map(NodeId::value).orElse("")), Short.MAX_VALUE);
         });
-        out.put((byte) (entry.isAwaited() ? 1 : 0));
+        out.put((byte) Followers.ALL.indexOf(entry.followers()));
+        out.put((byte) (entry.ordered().isPresent() ? 1 : 0));
+        entry.ordered().ifPresent(out::putInt);
         entry.refusal().ifPresent(problem -> {
             RelativePath shown = problem.path();
             while (shown.toBytes().size() > Limits.PATH_BYTES_MAX) {
@@ -260,11 +340,12 @@ final class DeferredEntries {
                         Optional.of(get(in).toUtf8())
                                 .filter(node -> !node.isEmpty())
                                 .map(NodeId::new)));
-        boolean isAwaited = in.get() == 1;
+        Followers followers = Followers.ALL.get(in.get());
+        OptionalInt ordered = in.get() == 1 ? OptionalInt.of(in.getInt()) : OptionalInt.empty();
         Optional<Problem> refusal = in.hasRemaining()
                 ? Optional.of(new Problem(RelativePath.of(get(in)), get(in).toUtf8()))
                 : Optional.empty();
-        return new Deferred(position, since, isAwaited, refusal);
+        return new Deferred(position, since, followers, ordered, refusal);
     }
 
     private static void put(ByteBuffer out, Bytes bytes, int sizeMax) {

@@ -8,12 +8,13 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Revision;
-import dev.lockstep.reconcile.Arrivals;
 import dev.lockstep.replica.DeferredEntries.Deferred;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,17 @@ final class Differences {
     /// @param files    that differ, and that their entry does not lead to
     /// @param shadowed after a power loss, the records whose name another record has taken
     record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
+        /// Adds the ordered directories of its entries, which only the control loop knows.
+        Page in(Function<EntryId, OptionalInt> ordered) {
+            return new Page(
+                    entries.stream()
+                            .map(entry -> entry.in(ordered.apply(entry.id())))
+                            .toList(),
+                    files,
+                    shadowed,
+                    isLast);
+        }
+
         private int size() {
             return entries.size() + files.size() + shadowed.size();
         }
@@ -76,7 +88,11 @@ final class Differences {
             if (!isRecorded(entry, mains)) {
                 mayHaveSurplus = true;
                 if (entry.changed().logIndex() <= logIndex) {
-                    page.entries().add(found(entry.id(), Arrivals.isLacking(entry, mains.get(entry.id()))));
+                    page.entries()
+                            .add(found(
+                                    entry.id(),
+                                    CommitPositions.estimate(entry),
+                                    DeferredEntries.Followers.of(entry, mains.get(entry.id()))));
                 }
             }
         }
@@ -99,15 +115,23 @@ final class Differences {
             return;
         }
         if (entry == null && index.of(record.id()).contains(record)) {
-            page.entries().add(found(record.id(), false));
+            page.entries()
+                    .add(found(
+                            record.id(),
+                            CommitPositions.deletedBy(catalog.appliedIndex()),
+                            DeferredEntries.Followers.NONE));
         } else {
             page.files().add(record.inode());
         }
     }
 
-    private static Deferred found(EntryId id, boolean isAwaited) {
+    private static Deferred found(EntryId id, Revision position, DeferredEntries.Followers followers) {
         return new Deferred(
-                new DeferredEntries.Position(Revision.NONE, id), Optional.empty(), isAwaited, Optional.empty());
+                new DeferredEntries.Position(position, id),
+                Optional.empty(),
+                followers,
+                OptionalInt.empty(),
+                Optional.empty());
     }
 
     private static boolean isRecorded(Entry entry, Map<EntryId, IndexRecord> records) {

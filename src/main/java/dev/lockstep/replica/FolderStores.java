@@ -8,6 +8,8 @@ import dev.lockstep.folder.Durability;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Location;
 import dev.lockstep.index.FolderIndex;
+import dev.lockstep.model.Bytes;
+import dev.lockstep.model.LinkTargets;
 
 /// The folder, and all that this node stores about it.
 ///
@@ -26,5 +28,9 @@ public record FolderStores(
     /// With an empty catalog nothing is placed, and sync points keep the contents of the log as history.
     public FolderStores ofWitness() {
         return new FolderStores(new Catalog(new MemoryStore()), index, root, staged, contents, undone, durability);
+    }
+
+    LinkTargets linkTargets() {
+        return new LinkTargets(Bytes.utf8(root.location().toAbsolutePath().toString()));
     }
 }

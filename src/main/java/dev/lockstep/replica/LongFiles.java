@@ -1,7 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.model.Limits;
-import dev.lockstep.scan.CloseOrder;
+import dev.lockstep.order.OrderRules;
 import dev.lockstep.transfer.LineSpeed;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Finds the files that their line alone needs more than [CloseOrder#PATIENCE_NANOS] for. Where its speed leaves a
+/// Finds the files that their line alone needs more than [OrderRules#PATIENCE_NANOS] for. Where its speed leaves a
 /// doubt, the time decides that a file has taken: files that are under way together share it by their sizes. Owned by
 /// the control loop.
 final class LongFiles<K> {
-    private static final long SECONDS = CloseOrder.PATIENCE_NANOS / 1_000_000_000L;
+    private static final long SECONDS = OrderRules.PATIENCE_NANOS / 1_000_000_000L;
 
     private final Supplier<LineSpeed> line;
     private Map<K, Long> takenNanos = Map.of();
@@ -45,8 +45,8 @@ final class LongFiles<K> {
             long taken = known == null ? 0 : known + (long) (size * nanosPerByte);
             takenNanos.put(file, taken);
             if (isCertainlyLong(size)
-                    || taken > Predecessors.MARK_NANOS_MAX
-                    || (size > SECONDS * speed.leastBytesPerSecond() && taken > CloseOrder.PATIENCE_NANOS)) {
+                    || taken > OrderRules.SLOW_NANOS_MAX
+                    || (size > SECONDS * speed.leastBytesPerSecond() && taken > OrderRules.PATIENCE_NANOS)) {
                 found.add(file);
             }
         });

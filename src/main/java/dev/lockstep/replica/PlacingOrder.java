@@ -1,166 +1,316 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.index.DiskName;
-import dev.lockstep.materialize.Locations;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import java.util.Comparator;
+import dev.lockstep.order.HoldReason;
+import dev.lockstep.order.OrderPass;
+import dev.lockstep.order.OrderRules;
+import dev.lockstep.order.OrderVerdict;
+import dev.lockstep.order.PendingChange;
+import dev.lockstep.order.PendingChange.ChangeKind;
+import dev.lockstep.order.UnplannedChanges;
+import dev.lockstep.reconcile.Reconciler;
+import dev.lockstep.reconcile.Step;
+import dev.lockstep.replica.RemoteChanges.Lacking;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the files of each server be placed in the order of their commits, as far as [Predecessors] demands it: a file
-/// waits while the content of an earlier one is fetched. Owned by the control loop.
-final class PlacingOrder {
-    /// While files wait, because time alone lets them pass.
-    private static final long PASS_EVERY_NANOS = 100_000_000;
+/// Lets [OrderRules] decide which steps of a plan may change the folder, and in which order. Remembers the verdicts
+/// until the next plan. Owned by the control loop.
+final class PlacingOrder implements RemoteChanges.Conditions {
+    /// The pause between two passes that no event has caused, as a multiple of their duration.
+    private static final int PAUSE = 10;
 
+    private final SharedState shared;
     private final Backlog backlog;
-    private final Locations locations;
+    private final FolderIndex index;
+    private final StepRetries retries;
     private final LongSupplier clock;
     private final LongFiles<EntryId> longFiles;
-    /// The entries of the window that lack their content, or wait for one that does.
-    private final Map<EntryId, Late> late = new HashMap<>();
+    private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
+
+    /// The entries that the last pass has left pending.
+    private Map<EntryId, HeldEntry> held = new LinkedHashMap<>();
+
+    /// The entries that are the root causes of those holds, by their paths.
+    private Map<RelativePath, EntryId> causes = new HashMap<>();
+
+    /// The entries that the last pass has looked at.
+    private Set<EntryId> seen = Set.of();
 
     private OptionalLong nextNanos = OptionalLong.empty();
+
     /// Since when index and catalog are compared: that may find earlier entries.
     private OptionalLong comparingSinceNanos = OptionalLong.empty();
 
-    /// @param node        that proposed it; empty if the entry came with a snapshot, or before this run
-    /// @param reason why it waits for others
-    private record Late(
-            Entry entry, Optional<NodeId> node, RelativePath directory, long sinceNanos, Predecessors.Wait reason) {}
+    record HeldEntry(PendingChange<Lacking> change, OrderVerdict.Hold hold) {}
 
-    PlacingOrder(SharedState shared, LongSupplier clock) {
+    PlacingOrder(SharedState shared, StepRetries retries, LongSupplier clock) {
+        this.shared = shared;
         this.backlog = shared.backlog();
-        this.locations = shared.locations();
+        this.index = shared.stores().index();
+        this.retries = retries;
         this.clock = clock;
         this.longFiles = new LongFiles<>(shared.cluster().peers()::fetchingSpeed);
     }
 
-    /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no file waits for another one.
+    /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no hold ends by itself.
     long restNanos() {
         return nextNanos.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextNanos.getAsLong() - clock.getAsLong());
     }
 
-    /// Begins with the files of a plan.
-    Pass pass() {
-        return new Pass();
+    // --- the conditions of a pass ---
+
+    @Override
+    public HoldReason withoutStep(EntryId id) {
+        if (retries.isExplained(id)) {
+            return retries.obstacle(id);
+        }
+        return retries.isPaused(id) ? HoldReason.FETCHING : unplanned.reason(id);
     }
 
-    /// Must be asked about the files of a plan in the order of their revisions.
+    @Override
+    public boolean isHopeless(EntryId id) {
+        return retries.isHopeless(id);
+    }
+
+    @Override
+    public long sinceNanos(EntryId id) {
+        HeldEntry before = held.get(id);
+        return before == null ? clock.getAsLong() : before.change().span().sinceNanos();
+    }
+
+    @Override
+    public boolean isComparing() {
+        return comparingSinceNanos.isPresent()
+                && clock.getAsLong() - comparingSinceNanos.getAsLong() < OrderRules.PATIENCE_NANOS;
+    }
+
+    // --- the verdicts of the last pass ---
+
+    Optional<HeldEntry> held(EntryId id) {
+        return Optional.ofNullable(held.get(id));
+    }
+
+    Collection<HeldEntry> held() {
+        return held.values();
+    }
+
+    /// The other entry that this one waits for, if that cannot be written.
+    Optional<EntryId> blocker(EntryId id) {
+        return held(id).map(one -> one.hold().cause())
+                .filter(cause -> cause.reason() == HoldReason.UNWRITABLE || cause.reason() == HoldReason.NO_SPACE)
+                .map(cause -> causes.get(cause.path()))
+                .filter(cause -> !cause.equals(id));
+    }
+
+    /// Whether the entry waits for something that no step in the window will bring.
+    boolean isBlocked(EntryId id) {
+        return held(id).map(one -> one.hold().cause().reason())
+                .filter(cause -> !cause.isTemporary() || cause == HoldReason.BACKLOG)
+                .isPresent();
+    }
+
+    /// Whether later changes of its ordered directory have not waited for the entry.
+    boolean isPassedOver(EntryId id) {
+        return seen.contains(id)
+                && held(id).map(one -> one.hold().cause().reason())
+                        .filter(HoldReason::holdsOthers)
+                        .isEmpty();
+    }
+
+    // --- one pass ---
+
+    /// Begins with the steps of a plan.
+    Pass pass(Reconciler.Plan plan) {
+        return new Pass(plan);
+    }
+
+    /// The steps of one plan.
     final class Pass {
         private final long begunNanos = clock.getAsLong();
-        /// From the last plan; each has to be found late again.
-        private final Map<EntryId, Late> before = new HashMap<>();
+        private final RemoteChanges changes;
+        private final List<PendingChange<Lacking>> pending = new ArrayList<>();
+        private final Set<EntryId> described = new HashSet<>();
+        private final Map<EntryId, HeldEntry> nowHeld = new LinkedHashMap<>();
+        private @Nullable OrderPass<Lacking> order;
+        private boolean hasDeletion;
 
-        private final Map<Optional<NodeId>, Predecessors> earlier = new HashMap<>();
-        private final Set<EntryId> longOnes;
-        private final boolean isComparing;
-
-        private Pass() {
+        private Pass(Reconciler.Plan plan) {
             comparingSinceNanos = backlog.isComplete()
                     ? OptionalLong.empty()
                     : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
-            isComparing =
-                    !backlog.isComplete() && !Predecessors.isOverdue(begunNanos - comparingSinceNanos.getAsLong());
-            late.keySet().retainAll(backlog.dirty().entries());
-            Map<EntryId, Long> underWay = new HashMap<>();
-            late.forEach((id, one) -> {
-                if (one.entry().content() instanceof Content.File file
-                        && (one.reason() == Predecessors.Wait.NONE || file.inlineBytes() == 0)) {
-                    underWay.put(id, file.sizeBytes());
-                }
-            });
-            longOnes = longFiles.among(underWay, begunNanos);
-            before.putAll(late);
-            late.clear();
+            this.changes = new RemoteChanges(shared, plan, PlacingOrder.this, begunNanos);
         }
 
-        /// Whether the entry has to wait for an earlier one.
-        boolean holdBack(Entry entry, DiskName diskName, boolean isNew) {
-            Backlog.Since since = backlog.deferred().isEmpty() ? null : backlog.since(entry.id());
-            Predecessors deferred = since == null
+        /// Adds a step on the folder.
+        ///
+        /// @return false if it has no order, and is to be run at once
+        boolean add(Step step) {
+            IndexRecord record =
+                    step instanceof Step.OnItem one ? index.record(one.item().inode()) : null;
+            Entry entry = step instanceof Step.Create create
+                    ? create.entry()
+                    : record == null ? null : changes.entry(record.id());
+            EntryId id = entry != null ? entry.id() : record == null ? null : record.id();
+            PendingChange<Lacking> change = id == null || step instanceof Step.Resume
                     ? null
-                    : backlog.deferred()
-                            .before(new DeferredEntries.Position(entry.revision(), entry.id()), since.node());
-            Late now = earlier.isEmpty() && deferred == null && !isComparing ? null : late(entry, diskName);
-            if (now == null) {
+                    : changes.describe(new Lacking(id, entry, record, step)).orElse(null);
+            if (id == null || change == null || !(change.ordered().isPresent() || hasOrderEverywhere(step, change))) {
                 return false;
             }
-            Predecessors.Wait reason = isComparing
-                    ? Predecessors.Wait.FOR_FILES
-                    : Stream.of(earlier.get(now.node()), earlier.get(Optional.<NodeId>empty()), deferred)
-                            .filter(Objects::nonNull)
-                            .map(some -> some.of(now.directory(), isNew, begunNanos - now.sinceNanos()))
-                            .max(Comparator.naturalOrder())
-                            .orElse(Predecessors.Wait.NONE);
-            if (reason != Predecessors.Wait.NONE) {
-                add(new Late(entry, now.node(), now.directory(), now.sinceNanos(), reason));
+            pending.add(change);
+            described.add(id);
+            hasDeletion |= change.kind() == ChangeKind.DELETION;
+            return true;
+        }
+
+        private static boolean hasOrderEverywhere(Step step, PendingChange<Lacking> change) {
+            return switch (step) {
+                case Step.Create _ -> change.kind() != ChangeKind.NEW_DIRECTORY;
+                case Step.Replace _, Step.Remove _ -> true;
+                case Step.Move _, Step.Exchange _ -> change.kind() != ChangeKind.OTHER;
+                default -> false;
+            };
+        }
+
+        /// Adds the entries without a step, and sorts all. Call this after the steps without an order have run.
+        ///
+        /// @param lacksContent asked about the files in ordered directories, whose batches wait for them
+        List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
+            // The entries of a directory that is being deleted can only hold back the changes of an ordered directory.
+            Set<EntryId> deleting = backlog.deleted().held();
+            backlog.dirty().entries().stream()
+                    .filter(id -> !deleting.contains(id))
+                    .forEach(this::addWithoutStep);
+            if (pending.stream().anyMatch(change -> change.ordered().isPresent())) {
+                backlog.dirty().entries().forEach(this::addWithoutStep);
             }
-            return reason != Predecessors.Wait.NONE;
+            Set<EntryId> slow = slowFiles();
+            pending.replaceAll(change -> {
+                boolean mayLack = change.ordered().isPresent()
+                        && change.obstacle()
+                                .filter(own -> !own.reason().isOfThePlan())
+                                .isEmpty();
+                PendingChange<Lacking> known =
+                        mayLack ? lacksContent.apply(change).map(change::heldBy).orElse(change) : change;
+                // A rename waits for the end of a scan, which may take long.
+                boolean isSlow = slow.contains(change.subject().id())
+                        || (known.has(HoldReason.NOT_PLANNED)
+                                && OrderRules.isOverdue(known, begunNanos)
+                                && !shared.observation().isComplete());
+                return isSlow ? known.with(PendingChange.Pace.SLOW) : known;
+            });
+            pending.addAll(changes.skipped(pending));
+            order = new OrderPass<>(
+                    pending, reason -> reason == HoldReason.FETCHING || reason == HoldReason.NO_SPACE, begunNanos);
+            return order.turns();
         }
 
-        /// Whether the entry was late in the last plan, too: then its content has been requested.
-        boolean wasLate(Entry entry) {
-            Late known = before.get(entry.id());
-            return known != null && known.entry().content().equals(entry.content());
-        }
-
-        /// The content of the entry is not here yet.
-        void lacks(Entry entry, DiskName diskName) {
-            Late now = late(entry, diskName);
-            if (now != null) {
-                add(now);
+        private void addWithoutStep(EntryId id) {
+            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !retries.isPaused(id));
+            if (isOfInterest && described.add(id)) {
+                changes.describe(new Lacking(id, changes.entry(id), index.main(id), null))
+                        .ifPresent(pending::add);
             }
         }
 
-        /// @return null if the entry is in no order: see [Backlog#isInOrder]
-        private @Nullable Late late(Entry entry, DiskName diskName) {
-            Backlog.Since since = backlog.since(entry.id());
-            Late known = before.get(entry.id());
-            RelativePath path = backlog.isInOrder(entry.id()) ? locations.path(diskName) : null;
-            long sinceNanos = since != null ? since.nanos() : known != null ? known.sinceNanos() : begunNanos;
-            return path == null
-                    ? null
-                    : new Late(
-                            entry,
-                            since == null ? Optional.empty() : since.node(),
-                            path.parent(),
-                            sinceNanos,
-                            Predecessors.Wait.NONE);
+        private Set<EntryId> slowFiles() {
+            Map<EntryId, Long> underWay = new HashMap<>();
+            Map<EntryId, Long> sizes = new HashMap<>();
+            for (PendingChange<Lacking> change : pending) {
+                Lacking lacking = change.subject();
+                HeldEntry before = held.get(lacking.id());
+                if (lacking.entry() != null
+                        && lacking.entry().content() instanceof Content.File file
+                        && (lacking.record() == null
+                                || !lacking.record().content().equals(file))) {
+                    if (before != null && (before.hold().reason() == HoldReason.FETCHING || file.inlineBytes() == 0)) {
+                        underWay.put(lacking.id(), file.sizeBytes());
+                    } else if (file.inlineBytes() == 0) {
+                        sizes.put(lacking.id(), file.sizeBytes());
+                    }
+                }
+            }
+            Set<EntryId> slow = new HashSet<>(longFiles.among(underWay, begunNanos));
+            sizes.entrySet().stream()
+                    .filter(file -> longFiles.isCertainlyLong(file.getValue()))
+                    .forEach(file -> slow.add(file.getKey()));
+            return slow;
         }
 
-        private void add(Late one) {
-            late.put(one.entry().id(), one);
-            precede(one);
+        /// @return whether the step may run
+        boolean admit(OrderPass.Turn<Lacking> turn) {
+            if (Objects.requireNonNull(order).decide(turn) instanceof OrderVerdict.Hold hold) {
+                hold(turn, hold);
+                return false;
+            }
+            return true;
         }
 
-        private void precede(Late one) {
-            earlier.computeIfAbsent(one.node(), _ -> new Predecessors())
-                    .add(
-                            one.directory(),
-                            one.reason() == Predecessors.Wait.FOR_LONG_FILE
-                                    || longOnes.contains(one.entry().id())
-                                    || (one.entry().content() instanceof Content.File file
-                                            && longFiles.isCertainlyLong(file.sizeBytes())));
+        /// The step has failed, or the entry needs another one.
+        void failed(OrderPass.Turn<Lacking> turn, HoldReason reason) {
+            hold(turn, Objects.requireNonNull(order).failed(turn, reason));
         }
 
-        void end() {
+        private void hold(OrderPass.Turn<Lacking> turn, OrderVerdict.Hold hold) {
+            if (turn.change().kind() != ChangeKind.SKIPPED) {
+                nowHeld.put(turn.change().subject().id(), new HeldEntry(turn.change(), hold));
+            }
+        }
+
+        /// Whether a step that has succeeded leaves the entry under another name than its own.
+        boolean needsAnotherStep(Lacking lacking) {
+            IndexRecord record = lacking.step() instanceof Step.OnItem ? index.main(lacking.id()) : null;
+            return lacking.entry() != null
+                    && record != null
+                    && (changes.isMoved(lacking.entry(), record)
+                            || !record.content().equals(lacking.entry().content()));
+        }
+
+        /// @param isQuiet whether no directory was made, and no name was freed
+        /// @return whether another plan may run more steps
+        boolean end(boolean isQuiet) {
+            held = nowHeld;
+            seen = described;
+            causes = new HashMap<>(changes.deferredHeads());
+            Set<EntryId> withoutStep = new HashSet<>();
+            held.forEach((id, one) -> {
+                if (one.hold().cause().path().equals(one.change().path())) {
+                    causes.put(one.change().path(), id);
+                }
+                if (one.hold().cause().reason().isOfThePlan()
+                        && one.change()
+                                .obstacle()
+                                .filter(own -> own.reason().isOfThePlan())
+                                .isPresent()) {
+                    withoutStep.add(id);
+                }
+            });
             long nowNanos = clock.getAsLong();
-            boolean isAnyHeld = late.values().stream().anyMatch(one -> one.reason() != Predecessors.Wait.NONE);
-            nextNanos = isAnyHeld
-                    ? OptionalLong.of(nowNanos + PASS_EVERY_NANOS + 10 * (nowNanos - begunNanos))
-                    : OptionalLong.empty();
+            OptionalLong retryAt = Objects.requireNonNull(order).retryAt();
+            nextNanos = retryAt.isPresent()
+                    ? OptionalLong.of(retryAt.getAsLong() + (PAUSE + 1) * (nowNanos - begunNanos))
+                    : retryAt;
+            boolean isComplete = shared.observation().isComplete()
+                    && backlog.deleted().held().isEmpty();
+            return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos);
         }
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param placedIndex     the folder has every commit up to here
 /// @param pending         undecided changes, and paths to be scanned
 /// @param pendingPaths    some of these paths
+/// @param waiting         some of the changes that are held back, with the reason
 /// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
 /// @param toPlace         entries whose current revision is not in the folder
 /// @param placedEntries   steps done since the start
@@ -29,6 +30,7 @@ public record ReplicaStatus(
         long placedIndex,
         int pending,
         List<RelativePath> pendingPaths,
+        List<Problem> waiting,
         boolean isFindingMore,
         int toPlace,
         long placedEntries,
@@ -45,6 +47,7 @@ public record ReplicaStatus(
         long entries) {
     public ReplicaStatus {
         pendingPaths = List.copyOf(pendingPaths);
+        waiting = List.copyOf(waiting);
         unplaceable = List.copyOf(unplaceable);
         noRoom = List.copyOf(noRoom);
         unreadable = List.copyOf(unreadable);

@@ -26,6 +26,7 @@ final class Rescans implements TurnTaker {
     private final FolderRules rules;
     private final Owners owners;
     private final Backlog backlog;
+    private final AgreedPaths agreed;
     private final Recovery recovery;
     private final Background background;
     private final long everyNanos;
@@ -44,6 +45,7 @@ final class Rescans implements TurnTaker {
         this.rules = shared.disk().rules();
         this.owners = shared.disk().owners();
         this.backlog = shared.backlog();
+        this.agreed = shared.agreed();
         this.recovery = recovery;
         this.background = background;
         this.everyNanos = every.toNanos();
@@ -82,7 +84,7 @@ final class Rescans implements TurnTaker {
                     .filter(record -> !observation.isDiffering(record.inode()))
                     .filter(record -> !record.equals(index.at(record.diskName())))
                     .forEach(record -> observation.miss(record.inode()));
-            backlog.found(page);
+            backlog.found(page.in(agreed::orderedKey));
             if (page.isLast()) {
                 ended.run();
             } else {

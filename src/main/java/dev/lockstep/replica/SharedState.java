@@ -13,10 +13,15 @@ record SharedState(
         ObservedFolder disk,
         Scans scans,
         Backlog backlog,
-        Locations locations,
+
+        AgreedPaths agreed,
         StageTimes times) {
 
     Observation observation() {
         return disk.observation();
+    }
+
+    Locations locations() {
+        return new Locations(disk.observation(), stores.root());
     }
 }

@@ -1,11 +1,15 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.index.Inode;
 import dev.lockstep.model.RelativePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -21,10 +25,13 @@ public final class StageTimes {
             0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 60.0, Double.POSITIVE_INFINITY);
 
     private static final double NANOS = 1e9;
-    private static final int RECENT_MAX = 4096;
+    private static final int RECENT_MAX = 6144;
 
     /// From the closing of a file by a program until it is read.
     final Stage read = new Stage("read");
+    /// From then until it is proposed: a large file is read and copied to a majority, and any file waits for its turn.
+    private final Stage queued = new Stage("queued");
+
     /// From the proposal of a change until its outcome is known.
     final Stage agreed = new Stage("agreed");
     /// From the commit of another node's change until it is in the folder.
@@ -33,6 +40,9 @@ public final class StageTimes {
     private final LongSupplier clock;
     private final LongestTask longestTask;
     private final Deque<Recent> recent = new ArrayDeque<>();
+
+    /// When the undecided changes were proposed.
+    private final Map<Inode, Long> proposedNanos = new HashMap<>();
 
     /// @param path evaluated only on request; null if the file is gone
     private record Recent(Supplier<@Nullable RelativePath> path, String stage, long endedNanos, long tookNanos) {}
@@ -60,7 +70,18 @@ public final class StageTimes {
     }
 
     public List<Times> all() {
-        return Arrays.asList(read.times(), agreed.times(), placed.times());
+        return Arrays.asList(read.times(), queued.times(), agreed.times(), placed.times());
+    }
+
+    /// A closed file is proposed.
+    void proposed(Inode file, RelativePath path, long queuedNanos) {
+        queued.ended(() -> path, queuedNanos);
+        proposedNanos.put(file, clock.getAsLong());
+    }
+
+    /// When the change of a file was proposed, which may be long before it is sent.
+    long takeProposed(Inode file, long sentNanos) {
+        return Objects.requireNonNullElse(proposedNanos.remove(file), sentNanos);
     }
 
     /// The stages of the last edits of a file, oldest first.

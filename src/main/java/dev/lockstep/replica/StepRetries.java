@@ -1,7 +1,10 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.content.LackOfRoom;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.HoldReason;
+import dev.lockstep.order.OrderRules;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,6 +86,18 @@ final class StepRetries {
         return explainedNanos.containsKey(subject);
     }
 
+    /// Why a step that has failed is not done yet, as far as its problem says.
+    HoldReason obstacle(Object subject) {
+        Attempt attempt = failed.get(subject);
+        if (attempt != null
+                && attempt.problem()
+                        .filter(one -> LackOfRoom.isNamedBy(one.reason()))
+                        .isPresent()) {
+            return HoldReason.NO_SPACE;
+        }
+        return isHopeless(subject) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
+    }
+
     /// A step that has failed is due only when its fetch ends.
     void pause(Object subject) {
         paused.add(subject);
@@ -103,7 +118,7 @@ final class StepRetries {
     boolean isHopeless(Object subject) {
         Long sinceNanos = unfetchedNanos.get(subject);
         return isExplained(subject)
-                || (sinceNanos != null && clock.getAsLong() - sinceNanos >= Predecessors.MARK_NANOS_MAX);
+                || (sinceNanos != null && clock.getAsLong() - sinceNanos >= OrderRules.SLOW_NANOS_MAX);
     }
 
     boolean isAnyExplained() {

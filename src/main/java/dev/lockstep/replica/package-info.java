@@ -2,8 +2,8 @@
 /// and transfers. Out: scans, proposals and placed files, in the right order and never two at once for one path. All
 /// decisions are made on one thread; slow reading and transfer run elsewhere and report back.
 ///
-/// May use `catalog`, `content`, `folder`, `ignore`, `index`, `materialize`, `owners`, `propose`, `reconcile`,
-/// `scan`, `transfer` and `watch`.
+/// May use `catalog`, `content`, `folder`, `ignore`, `index`, `materialize`, `order`, `owners`, `propose`,
+/// `reconcile`, `scan`, `transfer` and `watch`.
 @NullMarked
 package dev.lockstep.replica;
 

@@ -200,6 +200,10 @@ public final class ChangingFiles {
                         .anyMatch(file -> file.inode.equals(inode) && file.lostSequence > sequence && !isOver(file));
     }
 
+    public boolean isListed(RelativePath path) {
+        return listed.containsKey(path);
+    }
+
     /// The listed files, in the order of their paths.
     public List<Problem> all() {
         listed.values().removeIf(this::isOver);

@@ -15,6 +15,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.Completion;
 import dev.lockstep.owners.Owners;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.FolderScanner.Cause;
@@ -135,7 +136,7 @@ record DirectoryLister(
                 names.addDirectory(name);
             } else if (lister.mayDiffer(path.child(name), record, stamp)) {
                 if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {
-                    names.addFile(name, Closing.listed(stamp, path.depth() + 1));
+                    names.addFile(name, Completion.listed(stamp.ctimeNanos(), path.depth() + 1, stamp.inode()));
                 } else {
                     names.addOther(name);
                 }
@@ -217,7 +218,8 @@ record DirectoryLister(
     PendingNames toCompare(PendingNames names, Inode directory) {
         for (Inode inode : observation.differingIn(directory)) {
             Item item = observation.item(inode);
-            Closing listed = item == null ? null : names.closing(item.diskName().name());
+            Completion listed =
+                    item == null ? null : names.closing(item.diskName().name());
             if (item != null && listed == null) {
                 names.addOther(item.diskName().name());
             } else if (item != null && listed != null && isReadAs(item, listed)) {
@@ -227,7 +229,7 @@ record DirectoryLister(
         return names;
     }
 
-    private boolean isReadAs(Item known, Closing listed) {
+    private boolean isReadAs(Item known, Completion listed) {
         return known.isRead()
                 && known.isSettled()
                 && !known.isOpen()

@@ -45,6 +45,10 @@ public final class EventDrains {
         }
     }
 
+    boolean isUnderWay() {
+        return lastTaken() < requested;
+    }
+
     /// The number of the last drain whose hints are all taken.
     long lastTaken() {
         taken = hints.taken() >= hintsToTake ? requested : taken;

@@ -8,13 +8,15 @@ import dev.lockstep.ignore.IgnoredPaths;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.OrderedDirectories;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rules in this folder's `.lockstepignore` and `.lockstepgenerated`, which are replicated files in its root.
+/// The rules in this folder's `.lockstepignore`, `.lockstepgenerated` and `.lockstepordered`, which are
+/// replicated files in its root.
 ///
 /// [FolderScanner] leaves out a new file that the [IgnoreRules] match, and a new directory with only such files. A
 /// replicated entry stays so under a new rule, until `Forgetter` releases it; then every node keeps its file. A
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// cluster's rules. No entry is placed over an ignored file. The control loop reads the files; any thread matches.
 public final class FolderRules implements IgnoredPaths {
     /// In the root of the folder.
-    public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE);
+    public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE);
 
     public static final RelativePath PATH = RelativePath.ROOT.child(IgnoreRules.FILE);
 
@@ -31,6 +33,7 @@ public final class FolderRules implements IgnoredPaths {
     private final FolderRoot root;
     private volatile IgnoreRules rules = IgnoreRules.NONE;
     private volatile GeneratedFiles generated = new GeneratedFiles(Bytes.EMPTY);
+    private volatile OrderedDirectories.Listed ordered = OrderedDirectories.Listed.parse(Bytes.EMPTY);
     private Bytes text = Bytes.EMPTY;
 
     /// Of the ignore file when it was read last; null until it has had a rule, and while it is missing.
@@ -44,7 +47,7 @@ public final class FolderRules implements IgnoredPaths {
     ///
     /// @return whether the ignore rules have changed
     public boolean read() {
-        readGenerated();
+        readLists();
         try {
             boolean wasUsed = stamp != null;
             stamp = null;
@@ -77,9 +80,10 @@ public final class FolderRules implements IgnoredPaths {
         }
     }
 
-    private void readGenerated() {
+    private void readLists() {
         try {
             generated = new GeneratedFiles(IgnoreRules.read(root, GeneratedFiles.FILE));
+            ordered = OrderedDirectories.Listed.parse(IgnoreRules.read(root, OrderedDirectories.FILE));
         } catch (IOException unreadable) {
             // The old list stays valid; the scan lists the file as unreadable.
         }
@@ -88,6 +92,10 @@ public final class FolderRules implements IgnoredPaths {
     /// Whether other files may be ignored below a directory after its rename.
     boolean dependOn(RelativePath from, RelativePath to) {
         return rules.isAnyAnchored() || rules.isIgnored(from, true) || rules.isIgnored(to, true);
+    }
+
+    public OrderedDirectories.Listed ordered() {
+        return ordered;
     }
 
     public GeneratedFiles generated() {

@@ -68,7 +68,7 @@ final class OpenFiles {
         if (!isSuspected && !written.contains(path)) {
             return false;
         }
-        try (FileHandle file = root.openRead(path)) {
+        try (FileHandle file = root.openFound(path)) {
             if (!file.tryToHoldOffWriters() || !file.stamp().isUnchangedSince(seen)) {
                 return true;
             }

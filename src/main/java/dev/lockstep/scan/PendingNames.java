@@ -5,6 +5,7 @@ import dev.lockstep.index.Cursor;
 import dev.lockstep.index.SpillingMap;
 import dev.lockstep.index.SpillingSet;
 import dev.lockstep.model.Name;
+import dev.lockstep.order.Completion;
 import org.jspecify.annotations.Nullable;
 /// The names in one directory that the [Walk] still has to visit. A directory can have millions, so most of them may
 /// be in the workspace. One thread at a time; no name is added after the first is taken.
@@ -12,27 +13,28 @@ import org.jspecify.annotations.Nullable;
 /// Directories come last: changes need not wait until all subdirectories are compared.
 
 final class PendingNames {
-    private static final Codec<Closing> CLOSING = new Codec<>(
-            (out, closing) -> Codec.putSigned(out, closing.timeNanos(), closing.rank(), closing.number()),
-            in -> new Closing(Codec.getSigned(in), Codec.getSigned(in), Codec.getSigned(in)));
+    private static final Codec<Completion> COMPLETION = new Codec<>(
+            (out, closing) -> Codec.putSigned(out, closing.timeNanos(), -closing.depth(), closing.number()),
+            in -> Completion.listed(Codec.getSigned(in), (int) -Codec.getSigned(in), Codec.getSigned(in)));
     private static final Codec<ListedFile> FILE = new Codec<>(
             (out, file) -> {
-                CLOSING.writer().accept(out, file.closing());
+                COMPLETION.writer().accept(out, file.closing());
                 Codec.NAME.writer().accept(out, file.name());
             },
-            in -> new ListedFile(CLOSING.reader().apply(in), Codec.NAME.reader().apply(in)));
+            in -> new ListedFile(
+                    COMPLETION.reader().apply(in), Codec.NAME.reader().apply(in)));
 
     /// Files that are gone or renamed, and symlinks.
     private final SpillingSet<Name> others;
     private final SpillingSet<ListedFile> files;
-    private final SpillingMap<Name, Closing> closings;
+    private final SpillingMap<Name, Completion> closings;
     private final SpillingSet<Name> directories;
     private final Cursor<Name> nextOthers;
     private final Cursor<ListedFile> nextFiles;
     private final Cursor<Name> nextDirectories;
 
     /// A regular file that is new, or was changed in place.
-    private record ListedFile(Closing closing, Name name) implements Comparable<ListedFile> {
+    private record ListedFile(Completion closing, Name name) implements Comparable<ListedFile> {
         @Override
         public int compareTo(ListedFile other) {
             int order = closing.compareTo(other.closing);
@@ -41,14 +43,14 @@ final class PendingNames {
     }
 
     /// @param closing of a regular file that can wait for its turn; null for other names
-    record Next(Name name, @Nullable Closing closing) {}
+    record Next(Name name, @Nullable Completion closing) {}
 
     PendingNames(HeapBounds bounds) {
         // Many directories are open at once.
         int memoryMax = bounds.filesMax() / 16;
         this.others = bounds.workspace().set(Codec.NAME, memoryMax);
         this.files = bounds.workspace().set(FILE, memoryMax);
-        this.closings = bounds.workspace().map(Codec.NAME, CLOSING, memoryMax);
+        this.closings = bounds.workspace().map(Codec.NAME, COMPLETION, memoryMax);
         this.directories = bounds.workspace().set(Codec.NAME, memoryMax);
         this.nextOthers = others.cursor();
         this.nextFiles = files.cursor();
@@ -61,8 +63,8 @@ final class PendingNames {
         }
     }
 
-    void addFile(Name name, Closing closing) {
-        Closing before = closings.put(name, closing);
+    void addFile(Name name, Completion closing) {
+        Completion before = closings.put(name, closing);
         if (before != null) {
             files.remove(new ListedFile(before, name));
         }
@@ -76,12 +78,12 @@ final class PendingNames {
 
     /// @return null if the name was not added as a file
     @Nullable
-    Closing closing(Name name) {
+    Completion closing(Name name) {
         return closings.get(name);
     }
 
     void removeFile(Name name) {
-        Closing closing = closings.remove(name);
+        Completion closing = closings.remove(name);
         if (closing != null) {
             files.remove(new ListedFile(closing, name));
         }
@@ -110,7 +112,7 @@ final class PendingNames {
 
     /// Whether the name is left, and was not listed as a directory.
     boolean hasFile(Name name) {
-        Closing closing = closings.get(name);
+        Completion closing = closings.get(name);
         return isLeft(name, others, nextOthers)
                 || (closing != null && isLeft(new ListedFile(closing, name), files, nextFiles));
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.Completion;
 import dev.lockstep.scan.FolderScanner.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Closed files that wait for their comparison, in the order of their [Closing] and by directory. Owned by the control
-/// loop.
+/// Closed files that wait for their comparison, in the order of their [Completion] and by directory. Owned by the
+/// control loop.
 final class ScanQueue {
     /// Beyond this, hints stay in their queue and the walk pauses.
     static final int FILES_MAX = 40_000;
@@ -31,11 +32,25 @@ final class ScanQueue {
     private final Map<RelativePath, Queued> byPath = new HashMap<>();
     private final NavigableSet<Queued> inOrder = new TreeSet<>();
     private final Map<RelativePath, Branch> branches = new HashMap<>();
+
+    /// The files that were closed more than once.
+    private final Map<RelativePath, Queued> repeated = new HashMap<>();
+
     private int scanned;
 
+    /// @param first      the position of the earliest version that is not read yet
+    /// @param closing    the position of the last one
     /// @param sequence   of the first hint that is not handled yet
     /// @param sinceNanos the time of that hint
-    record Queued(RelativePath path, Closing closing, long sequence, long sinceNanos, Cause cause)
+    /// @param isNamed    whether the file got its name by a rename or by link(2), and so counts as closed
+    record Queued(
+            RelativePath path,
+            Completion first,
+            Completion closing,
+            long sequence,
+            long sinceNanos,
+            Cause cause,
+            boolean isNamed)
             implements Comparable<Queued> {
         @Override
         public int compareTo(Queued other) {
@@ -62,6 +77,9 @@ final class ScanQueue {
         remove(file.path());
         byPath.put(file.path(), file);
         inOrder.add(file);
+        if (file.first().isBefore(file.closing())) {
+            repeated.put(file.path(), file);
+        }
         scanned += file.cause() == Cause.SCAN ? 1 : 0;
         Branch added = null;
         for (RelativePath at = file.path(); !at.isRoot(); at = at.parent()) {
@@ -83,6 +101,7 @@ final class ScanQueue {
             return null;
         }
         inOrder.remove(file);
+        repeated.remove(path);
         scanned -= file.cause() == Cause.SCAN ? 1 : 0;
         Branch emptied = null;
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
@@ -113,12 +132,12 @@ final class ScanQueue {
     }
 
     /// The earliest closing in a directory or below it.
-    Closing first(RelativePath directory) {
+    Completion first(RelativePath directory) {
         Branch top = branches.get(directory);
         if (top == null || directory.isRoot()) {
-            return top == null ? Closing.NEVER : inOrder.first().closing();
+            return top == null ? Completion.NEVER : inOrder.first().closing();
         }
-        Closing first = Closing.NEVER;
+        Completion first = Completion.NEVER;
         for (Deque<Branch> open = new ArrayDeque<>(List.of(top)); !open.isEmpty(); ) {
             Branch branch = open.removeFirst();
             if (!branch.own.isEmpty() && branch.own.first().closing().isBefore(first)) {
@@ -127,6 +146,15 @@ final class ScanQueue {
             open.addAll(branch.children);
         }
         return first;
+    }
+
+    /// The files at or below a path that were closed more than once.
+    List<Queued> repeated(RelativePath top) {
+        return repeated.isEmpty()
+                ? List.of()
+                : repeated.values().stream()
+                        .filter(file -> file.path().startsWith(top))
+                        .toList();
     }
 
     /// Files in directories where few are waiting, such as a letter that is saved while a tree is copied elsewhere.

@@ -1,6 +1,7 @@
 package dev.lockstep.scan;
 
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.Completion;
 import dev.lockstep.scan.FolderScanner.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class Walk {
             RelativePath path,
             long sequence,
             Cause cause,
-            @Nullable Closing closing,
+            @Nullable Completion closing,
             int levels) {
         Visit(RelativePath path, long sequence, Cause cause) {
             this(path, sequence, cause, null, ALL_LEVELS);

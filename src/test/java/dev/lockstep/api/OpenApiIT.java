@@ -71,6 +71,7 @@ final class OpenApiIT {
             200 GET /v1/room
             200 GET /v1/tree
             200 GET /v1/trace/d/file
+            200 GET /v1/state/d/file
             200 GET /v1/folders
             200 GET /v1/members
             409 POST /v1/members/remove {"node":"stranger"}

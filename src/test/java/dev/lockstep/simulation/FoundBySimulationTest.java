@@ -60,6 +60,12 @@ final class FoundBySimulationTest {
     }
 
     @Test
+    void aLargeFileKeepsItsPositionIfAListingFindsItWhileItIsRead() {
+        assertThat(Simulation.run(Routine.COPY.write(193), snapshots, null).violations())
+                .isEmpty();
+    }
+
+    @Test
     void anEditThatLeavesSizeAndTimeIsFoundInAFileWhoseRenameIsOnItsWay() {
         acts(700, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 5, 1), 5);
@@ -892,6 +898,34 @@ final class FoundBySimulationTest {
         acts(2868.875, 2, new UserStep.RemoveTree(at(".~lock.a#/.~lock.a#/.~lock.a#")), 0);
         acts(2868.875, 2, new UserStep.Rename(at("t"), at(".~lock.a#/.~lock.a#/.~lock.a#"), RenameMode.NO_REPLACE), 0);
         assertHolds(new Setting(324644, 3, 10000000, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
+    }
+
+    @Test
+    void fileIsPlacedAgainIfAPowerLossLeftItsRecordBelowAnOldRecordOfItsDirectory() {
+        acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
+        acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
+        acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
+        acts(700.000, 1, new UserStep.MakeDirectories(at("c/a")), 0);
+        acts(701.381, 3, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
+        happens(702.304, new Happening.Syncs(3));
+        acts(711.997, 1, new UserStep.Open(3, at("c/~a"), UserStep.Opening.TRUNCATE), 3);
+        acts(712.107, 1, new UserStep.Sync(3), 0);
+        acts(712.107, 1, new UserStep.Close(3), 0);
+        happens(712.107, new Happening.Syncs(2));
+        acts(722.335, 3, new UserStep.MakeDirectories(at("c")), 0);
+        acts(722.983, 3, new UserStep.Open(4, at("c/~b"), UserStep.Opening.TRUNCATE), 0);
+        acts(722.983, 3, new UserStep.Write(4, 8, 2), 10);
+        acts(723.400, 3, new UserStep.Close(4), 0);
+        acts(723.505, 3, new UserStep.Write(1, 3, 2), 0);
+        happens(2683.747, new Happening.PowerLost(1, 50));
+        acts(2959.975, 3, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        acts(2959.975, 3, new UserStep.MakeDirectories(at("a/a")), 0);
+        acts(2960.500, 3, new UserStep.Rename(at("t"), at("a/a/c"), RenameMode.REPLACE), 0);
+        acts(3600.206, 3, new UserStep.Rename(at("c/~b"), at("c/b"), RenameMode.REPLACE), 23);
+        happens(3732.991, new Happening.Started(1));
+        happens(6546.112, new Happening.PowerLost(1, 11));
+        happens(6596.112, new Happening.Started(1));
+        assertHolds(new Setting(9209320, 3, 1, true, Long.MAX_VALUE, 2000000, true, true, false, true, false));
     }
 
     @Test

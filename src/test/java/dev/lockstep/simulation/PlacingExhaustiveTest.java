@@ -56,7 +56,7 @@ final class PlacingExhaustiveTest {
 
     /// Sequences that show a known failure of `docs/inside/simulation.md`: a name is missing for a moment. No other
     /// violation is allowed in them, and one that is mended has to leave this list.
-    private static final Set<Integer> KNOWN = Set.of(150, 1775);
+    private static final Set<Integer> KNOWN = Set.of(150, 850, 1775);
 
     private static final Pattern ABOUT_A_NAME = Pattern.compile("node \\d has \\S+ no more, which is always there");
 

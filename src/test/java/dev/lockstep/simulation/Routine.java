@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What one kind of program does again and again. Each promises more than that nothing is lost: see [RoutineOracle].
 enum Routine {
@@ -21,7 +22,14 @@ enum Routine {
     /// One machine replaces a site by renames and carries its uploads over, while the others save uploads.
     SWAP("app/uploads"),
     /// One machine writes files of all sizes into old and new directories, a playlist that names them, and marks.
-    COPY("live/playlist");
+    COPY("live/playlist"),
+    /// One machine works in a bare repository as git does: it pushes, packs, and deletes what it has packed.
+    REPOSITORY("app.git"),
+    /// One machine writes a release, switches a symlink to it, and removes the old release at once.
+    DEPLOYMENT("app/current");
+
+    /// In each release.
+    static final List<String> RELEASE_FILES = List.of("index", "lib/a", "lib/b", "model");
 
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 700 * MILLI;
@@ -49,9 +57,11 @@ enum Routine {
             case DUMP -> author.dump();
             case SWAP -> author.swap();
             case COPY -> author.copy();
+            case REPOSITORY -> author.repository();
+            case DEPLOYMENT -> author.deployment();
         }
         // Files that no event reports are in the order of their times, which a coarse clock does not tell apart.
-        long tickNanos = this == COPY || author.random.nextBoolean() ? 1 : 4 * MILLI;
+        long tickNanos = this == COPY || this == REPOSITORY || author.random.nextBoolean() ? 1 : 4 * MILLI;
         return new Script(
                 new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
                 author.lines,
@@ -178,6 +188,92 @@ enum Routine {
             RelativePath part = file.parent().child(Name.of(lastToken + ".part"));
             save(1, part, Opening.TRUNCATE, copies);
             then(1, new UserStep.Rename(part, file, RenameMode.REPLACE));
+        }
+
+        private RelativePath in(String below) {
+            return RelativePath.of(path + "/" + below);
+        }
+
+        private void repository() {
+            Stream.of("objects/pack", "refs/heads").forEach(one -> then(1, new UserStep.MakeDirectories(in(one))));
+            save(1, in("HEAD"), Opening.TRUNCATE, 1);
+            pause(500, 1_000);
+            long beganNanos = nowNanos;
+            int pauseMillisMax = new int[] {1, 10, 300}[random.nextInt(3)];
+            List<RelativePath> unpacked = new ArrayList<>();
+            for (int round = 0, rounds = 2 + random.nextInt(6); round < rounds; round++) {
+                for (int objects = 1 + random.nextInt(4); objects > 0; objects--) {
+                    unpacked.add(publish(in("objects/d" + random.nextInt(4) + "/o" + lastToken), copies()));
+                    pause(0, 1);
+                }
+                replace(in("refs/heads/main"));
+                pause(0, pauseMillisMax);
+                if (random.nextInt(3) == 0) {
+                    replace(in("packed-refs"));
+                    then(1, new UserStep.Remove(in("refs/heads/main")));
+                    RelativePath pack = publish(in("objects/pack/p" + lastToken), 5_000 * (1 + 27 * random.nextInt(2)));
+                    pause(0, 1);
+                    unpacked.forEach(old -> then(1, new UserStep.Remove(old)));
+                    unpacked = new ArrayList<>(List.of(pack));
+                    pause(0, pauseMillisMax);
+                }
+            }
+            trouble(random.nextLong(beganNanos, nowNanos + 100 * MILLI));
+            pause(4_000, 5_000);
+        }
+
+        /// Writes a file under a temporary name, and links or renames it to its own.
+        private RelativePath publish(RelativePath file, int copies) {
+            RelativePath temporary = file.parent().child(Name.of("tmp" + lastToken));
+            then(1, new UserStep.MakeDirectories(file.parent()));
+            save(1, temporary, Opening.EXCLUSIVE, copies);
+            pause(0, random.nextInt(4) == 0 ? 40 : 1);
+            if (random.nextBoolean()) {
+                then(1, new UserStep.Link(temporary, file));
+                then(1, new UserStep.Remove(temporary));
+            } else {
+                then(1, new UserStep.Rename(temporary, file, RenameMode.REPLACE));
+            }
+            return file;
+        }
+
+        private void replace(RelativePath file) {
+            RelativePath lock = RelativePath.of(file + ".lock");
+            save(1, lock, Opening.EXCLUSIVE, 1);
+            pause(0, random.nextInt(4) == 0 ? 40 : 1);
+            then(1, new UserStep.Rename(lock, file, RenameMode.REPLACE));
+            pause(0, 1);
+        }
+
+        private void deployment() {
+            RelativePath next = RelativePath.of(path + ".next");
+            int pauseMillisMax = new int[] {1, 30, 600}[random.nextInt(3)];
+            for (int number = 0, releases = 2 + random.nextInt(5); number < releases; number++) {
+                String release = path.parent() + "/r" + number;
+                then(1, new UserStep.MakeDirectories(RelativePath.of(release + "/lib")));
+                for (String name : RELEASE_FILES) {
+                    download(RelativePath.of(release + "/" + name));
+                }
+                then(1, new UserStep.MakeSymlink(next, "r" + number));
+                then(1, new UserStep.Rename(next, path, RenameMode.REPLACE));
+                then(1, new UserStep.RemoveTree(RelativePath.of(path.parent() + "/r" + (number - 1))));
+                pause(0, pauseMillisMax);
+            }
+            trouble(random.nextLong(BEGIN_NANOS, nowNanos + 100 * MILLI));
+            pause(4_000, 5_000);
+        }
+
+        /// Some files are written in two attempts under a temporary name, and the first one is replicated.
+        private void download(RelativePath file) {
+            if (random.nextInt(6) > 0) {
+                saveInAnyWay(file);
+                return;
+            }
+            RelativePath incomplete = RelativePath.of(file + ".incomplete");
+            save(1, incomplete, Opening.EXCLUSIVE, copies());
+            pause(0, 400);
+            save(1, incomplete, random.nextBoolean() ? Opening.APPEND : Opening.EXISTING, copies());
+            then(1, new UserStep.Rename(incomplete, file, RenameMode.REPLACE));
         }
 
         /// In half of the runs a node is killed or cut off in the middle.

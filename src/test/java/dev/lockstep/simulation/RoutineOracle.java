@@ -22,15 +22,26 @@ import org.jspecify.annotations.Nullable;
 
 /// What the programs of a [Routine] see on the other machines must be what they would see on the first one.
 final class RoutineOracle {
+    private static final long ROTATION_WAIT_NANOS = 2_000_000_000L;
+
     private final Simulation simulation;
     private final Routine routine;
     private final Script script;
     private final @Nullable OrderOracle order;
+    private final @Nullable PrefixOracle prefixes;
+    private final @Nullable ReleaseOracle releases;
     private final Map<SimulatedMachine, Follower> followers = new HashMap<>();
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record RotatedLog(byte[] bytes, long rotatedNanos) {}
 
     /// Follows a name, as `tail -F` does.
     private static final class Follower {
         private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
+
+        /// For each file that has lost the name, when the follower has noticed that.
+        private final List<Long> leftNanos = new ArrayList<>();
+
         private @Nullable Inode file;
         private int position;
         private long missingSinceNanos = -1;
@@ -41,6 +52,18 @@ final class RoutineOracle {
         this.routine = routine;
         this.script = script;
         this.order = routine == Routine.COPY ? new OrderOracle(simulation, script) : null;
+        this.prefixes = routine == Routine.REPOSITORY ? new PrefixOracle(simulation) : null;
+        this.releases = routine == Routine.DEPLOYMENT ? new ReleaseOracle(simulation, routine.path()) : null;
+    }
+
+    /// A program has taken a step.
+    void wrote() {
+        if (prefixes != null) {
+            prefixes.wrote();
+        }
+        if (releases != null) {
+            releases.wrote();
+        }
     }
 
     private static Stream<UserStep> steps(Script script) {
@@ -54,12 +77,21 @@ final class RoutineOracle {
         if (order != null) {
             order.observe(machine);
         }
+        if (prefixes != null) {
+            prefixes.observe(machine);
+        }
+        if (releases != null) {
+            releases.observe(machine);
+        }
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path());
         long nowNanos = simulation.time().nowNanos();
         // A node's steps in one turn take no virtual time.
         if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path() + " for a time");
+        }
+        if (follower.file != null && now != follower.file && follower.missingSinceNanos < 0) {
+            follower.leftNanos.add(nowNanos);
         }
         if (now == null) {
             boolean isGone = follower.file != null && follower.missingSinceNanos < 0;
@@ -83,7 +115,7 @@ final class RoutineOracle {
                 case ROTATION -> requireEachLineOnce();
                 case DUMP -> requireWholeDump(view);
                 case SWAP -> requireOneSite(view);
-                case COPY -> simulation.machines().forEach(this::observe);
+                case COPY, REPOSITORY, DEPLOYMENT -> simulation.machines().forEach(this::observe);
             }
             return true;
         });
@@ -101,16 +133,46 @@ final class RoutineOracle {
     }
 
     private void requireEachLineOnce() {
+        List<RotatedLog> logs = new ArrayList<>();
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        steps(script).forEach(step -> write(step, all));
-        for (SimulatedMachine machine :
-                simulation.machines().subList(1, simulation.machines().size())) {
-            ByteArrayOutputStream shown = Objects.requireNonNull(followers.get(machine)).shown;
-            if (!Arrays.equals(shown.toByteArray(), all.toByteArray())) {
-                simulation.violation("a follower of the log on node " + machine.number() + " sees " + lines(shown)
-                        + ", not " + lines(all));
+        for (Script.Line line : script.lines()) {
+            if (line.happening() instanceof Script.Happening.Acts acts) {
+                write(acts.step(), log);
+                write(acts.step(), all);
+                if (acts.step() instanceof UserStep.Rename rename
+                        && rename.from().equals(routine.path())) {
+                    logs.add(new RotatedLog(log.toByteArray(), line.atNanos()));
+                    log.reset();
+                }
             }
         }
+        for (SimulatedMachine machine :
+                simulation.machines().subList(1, simulation.machines().size())) {
+            Follower follower = Objects.requireNonNull(followers.get(machine));
+            if (!hasSeen(follower, logs)) {
+                simulation.violation("a follower of the log on node " + machine.number() + " sees "
+                        + lines(follower.shown) + ", not " + lines(all));
+            }
+        }
+    }
+
+    /// The last lines of a log may be missing only if its rename has waited for them as long as documented.
+    private static boolean hasSeen(Follower follower, List<RotatedLog> logs) {
+        byte[] shown = follower.shown.toByteArray();
+        int position = 0;
+        for (int number = 0; number < logs.size(); number++) {
+            RotatedLog log = logs.get(number);
+            int end = Math.min(shown.length, position + log.bytes().length);
+            int mismatch = Arrays.mismatch(log.bytes(), Arrays.copyOfRange(shown, position, end));
+            boolean hasWaited = number < follower.leftNanos.size()
+                    && follower.leftNanos.get(number) - log.rotatedNanos() >= ROTATION_WAIT_NANOS;
+            if (mismatch >= 0 && !hasWaited) {
+                return false;
+            }
+            position += mismatch < 0 ? log.bytes().length : mismatch - mismatch % SimulatedUser.TOKEN_BYTES;
+        }
+        return position == shown.length;
     }
 
     private static void write(UserStep step, ByteArrayOutputStream to) {

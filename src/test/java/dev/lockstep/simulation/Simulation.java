@@ -411,6 +411,9 @@ final class Simulation {
         if (noConflicts != null) {
             noConflicts.wrote(step);
         }
+        if (routine != null) {
+            routine.wrote();
+        }
     }
 
     /// A node has moved something away from a name in its folder, or removed it.

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
 /// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
 /// each seed draws its own options from all there are, and with `-Dlockstep.operators=true` as well, each has
-/// [Operators]. With `-Dlockstep.members=true` members come and go. `-Dlockstep.restores=true` and
+/// [Operators]. With `-Dlockstep.routine=repository` every seed runs that [Routine].
+/// With `-Dlockstep.members=true` members come and go. `-Dlockstep.restores=true` and
 /// `-Dlockstep.cutOffWork=true` run the two scripts of [Mishaps] whose result is known.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
@@ -78,6 +79,10 @@ final class Soak {
     }
 
     static Script script(long seed) {
+        String routine = System.getProperty("lockstep.routine");
+        if (routine != null) {
+            return Routine.valueOf(routine.toUpperCase(Locale.ROOT)).write(seed);
+        }
         if (Boolean.getBoolean("lockstep.members")) {
             return MemberRoutine.script(seed);
         }

@@ -6,6 +6,7 @@ import dev.lockstep.cli.client.ApiOptions;
 import dev.lockstep.cli.client.PathArgument;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.node.EditTrace;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -38,6 +39,7 @@ public final class TraceCommand implements Callable<Integer> {
             ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
             List<EditTrace.TracedStage> stages =
                     response.as(Responses.Stages.class).stages();
+            printServers(client);
             if (stages.isEmpty()) {
                 System.err.println(
                         "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");
@@ -59,5 +61,17 @@ public final class TraceCommand implements Callable<Integer> {
             }
             return ExitCode.OK;
         });
+    }
+
+    /// On standard error, so that scripts read the table alone.
+    private void printServers(ApiClient client) throws IOException {
+        try {
+            client.get("/v1/state/" + PathArgument.uri(path, client))
+                    .as(Responses.OnServers.class)
+                    .servers()
+                    .forEach(server -> System.err.println(server.line()));
+        } catch (ApiClient.Refused olderNode) {
+            // A node of version 1.0 has only the table.
+        }
     }
 }

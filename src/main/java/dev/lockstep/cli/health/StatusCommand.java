@@ -1,7 +1,9 @@
 package dev.lockstep.cli.health;
 
+import dev.lockstep.api.Responses;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.ApiOptions;
+import dev.lockstep.cli.client.PathArgument;
 import dev.lockstep.cli.text.ExitCode;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.overview.ClusterView;
@@ -10,16 +12,31 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-@Command(name = "status", description = "Show the state of the cluster and its nodes, and what to do about problems.")
+@Command(
+        name = "status",
+        description =
+                "Show the state of the cluster and its nodes, and what to do about problems. With a path, show on which servers it is, and why it is not on the others.")
 public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder.")
+    private @Nullable String path;
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     @Option(names = "--json", description = "Print the API's JSON of one node.")
     private boolean isJson;
@@ -35,6 +52,15 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        String asked = path;
+        if (asked != null && (isCheck || isWide)) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--check and --wide are about the whole cluster: leave out the path");
+        }
+        if (asked != null) {
+            return api.run(client -> printPath(client, asked));
+        }
         int code = isJson ? api.run(this::printJson) : api.runOnAll(this::printText);
         boolean isJudged = isCheck && !api.isOneNamed();
         for (Path other : isJson && !isJudged ? List.<Path>of() : api.otherFolders()) {
@@ -48,6 +74,16 @@ public final class StatusCommand implements Callable<Integer> {
             code = isJudged ? ExitCode.worse(code, summary.code()) : code;
         }
         return code;
+    }
+
+    private int printPath(ApiClient client, String asked) throws IOException {
+        ApiClient.Answer response = client.get("/v1/state/" + PathArgument.uri(asked, client));
+        if (isJson) {
+            System.out.println(response.text());
+        } else {
+            response.as(Responses.OnServers.class).servers().forEach(server -> System.out.println(server.line()));
+        }
+        return ExitCode.OK;
     }
 
     private int printJson(ApiClient client) throws IOException {

@@ -172,7 +172,7 @@ final class StatusText {
         if (status.deletionsHalted() != null) {
             line(text, node, "deletions halted", status.deletionsHalted());
         }
-        appendLines(text, node, "pending", status.pendingPaths(), status.pending());
+        appendLines(text, node, "pending", pending(status), status.pending());
         problems(text, node, "cannot be placed", status.unplaceable());
         problems(text, node, "waits for room", status.noRoom());
         problems(text, node, "cannot be read", status.unreadable());
@@ -184,6 +184,14 @@ final class StatusText {
         }
         new UndoneText(status.undone()).lines().forEach(one -> line(text, node, "undone", one));
         appendCheck(text, node, status.selfCheck());
+    }
+
+    /// First the paths whose reason is known.
+    private static List<String> pending(NodeStatus status) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        status.waiting().forEach(one -> lines.put(one.path(), one.path() + " " + one.reason()));
+        status.pendingPaths().forEach(path -> lines.putIfAbsent(path, path));
+        return List.copyOf(lines.values());
     }
 
     /// Only if the node has found damage: most never do.
