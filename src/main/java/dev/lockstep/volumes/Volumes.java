@@ -1,5 +1,6 @@
 package dev.lockstep.volumes;
 
+import dev.lockstep.order.OrderedDirectories;
 import dev.lockstep.volumes.NodeApi.Reading;
 import dev.lockstep.volumes.Volume.State;
 import dev.lockstep.volumes.VolumeRecords.Recorded;
@@ -19,6 +20,9 @@ import java.util.stream.Collectors;
 /// A removal first changes the record to [State#REMOVING], which needs a record without uses and admits no new one.
 /// Whoever finds that state completes the removal before anything else.
 public final class Volumes {
+    /// The option of a Docker volume, and the parameter of a storage class, that asks for [#order].
+    public static final String ORDERED = "ordered";
+
     private static final Duration GATHER_MAX = Duration.ofSeconds(30);
     private static final int LINES_SHOWN = 3;
 
@@ -62,6 +66,21 @@ public final class Volumes {
         });
         node.makeDirectory(name.path());
         var _ = gather(name, GATHER_MAX);
+    }
+
+    /// Makes the volume an ordered directory, by a line in the folder's list. Call this before it gets its first file.
+    public void order(VolumeName name) throws IOException {
+        String list = OrderedDirectories.FILE.toString();
+        String line = "/" + name.path() + "/";
+        VolumeRecords.repeat(name, () -> {
+            Optional<NodeApi.Document> read = node.read(list, Reading.AGREED);
+            String text = read.map(NodeApi.Document::text).orElse("");
+            return text.lines().anyMatch(line::equals)
+                    || node.replace(
+                            list,
+                            read.map(NodeApi.Document::revision),
+                            text + (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + line + "\n");
+        });
     }
 
     /// The removal of a volume would delete one inside it, whoever uses that.

@@ -65,15 +65,18 @@ final class VolumeDriver {
     void create(VolumeName name, Map<String, String> options) throws IOException, InterruptedException {
         options.forEach(VolumeDriver::requireValid);
         var _ = within(LONG_CALL_MAX, "creating the volume " + name, () -> {
+            if ("true".equals(options.get(Volumes.ORDERED))) {
+                volumes.order(name);
+            }
             volumes.create(name, options);
             return name;
         });
     }
 
     private static void requireValid(String option, String value) {
-        if (!option.equals(Mounting.STALE_START)) {
-            throw new IllegalArgumentException(
-                    "unknown option " + option + "; the only one is " + Mounting.STALE_START + "=true");
+        if (!option.equals(Mounting.STALE_START) && !option.equals(Volumes.ORDERED)) {
+            throw new IllegalArgumentException("unknown option " + option + "; the options are " + Mounting.STALE_START
+                    + "=true and " + Volumes.ORDERED + "=true");
         }
         if (!value.equals("true") && !value.equals("false")) {
             throw new IllegalArgumentException("the option " + option + " is true or false, not '" + value + "'");

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -81,6 +82,9 @@ final class Provisioner {
         }
         Optional<VolumeName> earlier = earlier(claim, existing);
         VolumeName volume = earlier.orElseGet(claim::newVolume);
+        if (storageClass.path("parameters").path(Volumes.ORDERED).asString("").equals("true")) {
+            volumes.order(volume);
+        }
         if (earlier.isEmpty()) {
             create(volume, claim);
         }
@@ -105,11 +109,12 @@ final class Provisioner {
 
     private static Optional<String> refusal(JsonNode storageClass) {
         return storageClass.path("parameters").properties().stream()
-                .filter(one -> !one.getKey().equals(Publication.STALE_START)
+                .filter(one -> !Set.of(Publication.STALE_START, Volumes.ORDERED).contains(one.getKey())
                         || !one.getValue().asString("").matches("true|false"))
                 .findFirst()
                 .map(wrong -> "the storage class has the parameter " + wrong.getKey() + ": " + wrong.getValue()
-                        + "; Lockstep knows only " + Publication.STALE_START + ", with \"true\" or \"false\"");
+                        + "; Lockstep knows only " + Publication.STALE_START + " and " + Volumes.ORDERED
+                        + ", with \"true\" or \"false\"");
     }
 
     /// Of several volumes, that of the newest claim.

@@ -139,7 +139,7 @@ final class DockerPluginIT {
             assertThat(web1.refusal("Create", name)).matches("no volume .*can be called .*");
         }
         Map<Map<String, String>, String> wrong = Map.of(
-                Map.of("size\n", "1G"), "unknown option size ; the only one is staleStart=true",
+                Map.of("size\n", "1G"), "unknown option size ; the options are staleStart=true and ordered=true",
                 Map.of("staleStart", "yes"), "the option staleStart is true or false, not 'yes'");
         for (Map.Entry<Map<String, String>, String> options : wrong.entrySet()) {
             JsonNode answer = web1.ask("Create", Map.of("Name", "wrong", "Opts", options.getKey()));
@@ -149,6 +149,17 @@ final class DockerPluginIT {
         assertThat(directory("wrong")).doesNotExist();
         assertThat(web1.send("/VolumeDriver.Create", "{")).contains("a call is JSON");
         assertThat(web1.send("/NetworkDriver.Join", "{}")).startsWith("HTTP/1.1 404 ");
+    }
+
+    @Test
+    void orderedVolumeIsListedOnceAndKeepsTheOtherLines() throws IOException {
+        Path list = Files.writeString(folder.resolve(".lockstepordered"), "maildir/");
+        await().until(() -> api.read(".lockstepordered", NodeApi.Reading.AGREED).isPresent());
+        for (DockerHost host : List.of(web1, web2)) {
+            JsonNode answer = host.ask("Create", Map.of("Name", "mirror", "Opts", Map.of("ordered", "true")));
+            assertThat(answer.path("Err").asString("")).isEmpty();
+        }
+        await().untilAsserted(() -> assertThat(list).content().isEqualTo("maildir/\n/volumes/mirror/\n"));
     }
 
     @Test

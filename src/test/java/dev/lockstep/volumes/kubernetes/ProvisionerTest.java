@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.lockstep.volumes.Mounts;
+import dev.lockstep.volumes.NodeApi;
 import dev.lockstep.volumes.Volume;
 import dev.lockstep.volumes.VolumeName;
 import dev.lockstep.volumes.Volumes;
@@ -114,6 +115,16 @@ final class ProvisionerTest {
                               "uid": "aaaaaaaa-1"},
                  "csi": {"driver": "csi.lockstep.dev", "volumeHandle": "shop/uploads-aaaaaaaa",
                          "volumeAttributes": {"staleStart": "true"}}}"""));
+    }
+
+    @Test
+    void volumeOfAnOrderedClassIsListedAsAnOrderedDirectory() throws Exception {
+        server.put(CLASS, "{\"reclaimPolicy\": \"Delete\", \"parameters\": {\"ordered\": \"true\"}}");
+        claim("uploads", 'a');
+        provisioner.round();
+
+        assertThat(node.read(".lockstepordered", NodeApi.Reading.AGREED).map(NodeApi.Document::text))
+                .contains("/volumes/shop/uploads-aaaaaaaa/\n");
     }
 
     @Test
