@@ -68,6 +68,21 @@ if (!process.env.BASE) {
         await close(page);
     });
 
+    await test('a pending file shows why it is not on every server, until it is', async () => {
+        const cause = 'it cannot be written: a program has it open for writing, in <b>calc</b> (pid 4711)';
+        node.servers = [
+            { node: 'web1', state: 'there', cause: '', advice: '' },
+            { node: 'web2', state: 'not placed', cause, advice: 'Close it there.' },
+        ];
+        const page = await open('files/team/price-list.csv');
+        const line = page.getByText(`web2: not placed: ${cause}. Close it there.`);
+        await line.waitFor();
+        await everywhere(page, 'pending');
+        node.servers = node.servers.slice(0, 1);
+        await line.waitFor({ state: 'detached' });
+        await close(page);
+    });
+
     await test('a page that has lost its node says since when, and comes back', async () => {
         const page = await open('overview');
         await page.getByRole('heading', { name: 'All 5 nodes hold' }).waitFor();

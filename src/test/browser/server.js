@@ -73,6 +73,8 @@ export class RecordedNode {
     forgotten = false;
     /** How often the next plans are refused, as while somebody else makes one. */
     busy = 0;
+    /** The answer to `/v1/state`, for every path. */
+    servers = [];
     /** How many have listened until now. */
     listeners = 0;
     #streams = new Set();
@@ -130,6 +132,10 @@ export class RecordedNode {
         const { pathname, searchParams } = new URL(url, 'http://node');
         if (pathname.startsWith('/v1/me')) {
             this.#json(response, 200, { name: 'alice', role: this.role, mayAdd: this.role !== 'read', readOnly: null });
+            return;
+        }
+        if (pathname.startsWith('/v1/state/')) {
+            this.#json(response, 200, { servers: this.servers });
             return;
         }
         if (pathname === '/v1/journal' && !searchParams.has('before')) {

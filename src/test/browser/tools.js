@@ -122,6 +122,7 @@ export async function test(fact, check) {
     node.state = 'well';
     node.role = 'admin';
     node.orders.length = 0;
+    node.servers = [];
     try {
         await check();
         console.log(`ok      ${fact} (${((Date.now() - started) / 1000).toFixed(1)} s)`);

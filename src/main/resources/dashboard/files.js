@@ -15,6 +15,8 @@ import * as rows from './rows.js';
 
 const DELETIONS_SHOWN = 200;
 
+/** The module, which is loaded when the first file is chosen. */
+let pending = null;
 /** Its directory ends in a slash unless it is the folder itself. */
 let listing = new Listing(null, null);
 /** The path in the address. */
@@ -98,7 +100,13 @@ function choose() {
     else if (look?.path !== file || look.entry.revision !== entry.revision) look = new looking.Look(file, entry, listing.past);
     if (entry) missing = null;
     else if (!problem && file !== listing.directory) lookFor(file);
+    followPending(problem || listing.past || file === listing.directory ? null : file);
     draw();
+}
+
+async function followPending(path) {
+    if (path) pending ??= await import('./pending.js');
+    pending?.follow(path && file);
 }
 
 /** Whether the path had a file, and where others of that name are. */
@@ -248,7 +256,7 @@ function contents() {
     if (problem)
         return html`<p class="hint">${problem} ${past ? nothing : html`<a href=${link('history', directory)}>What was here before</a>`}</p>`;
     if (!entries) return html`<p class="hint waiting" role="status">Reading the directory…</p>`;
-    return html`${missing ? notThere() : nothing}
+    return html`${missing ? notThere() : nothing}${pending?.view(file)}
         ${
             deleted
                 ? html`<section class="gone" aria-labelledby="deleted-title">
