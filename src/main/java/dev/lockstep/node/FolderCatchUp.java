@@ -4,7 +4,6 @@ import dev.lockstep.replica.FolderReplica;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -32,7 +31,7 @@ public final class FolderCatchUp {
 
     /// Whether the files are placed, and the whole folder was scanned since the start.
     ///
-    /// @throws CompletionException if the control loop does not answer in time
+    /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     public boolean isDone() {
         if (!hasFiles()) {
             return false;
@@ -43,7 +42,7 @@ public final class FolderCatchUp {
         return isScanned;
     }
 
-    /// @throws CompletionException if the control loop does not answer in time
+    /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     boolean hasFiles() {
         OptionalLong start = startIndex.get();
         if (start.isEmpty()) {
