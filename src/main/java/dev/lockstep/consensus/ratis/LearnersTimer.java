@@ -14,6 +14,22 @@ import org.apache.ratis.server.RaftServer;
 final class LearnersTimer {
     private LearnersTimer() {}
 
+        /// Makes a node a learner if its own member list does not have it as a voter. Ratis starts an unlisted node as a
+    /// follower, for example after it has renewed its key and kept its log. It would stay one when it is added as a
+    /// learner, start an election as soon as the leader is silent, and then close its log because it is no voter.
+    static void startAsLearnerUnlessVoter(RaftServer.Division division) {
+        synchronized (division) {
+            if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {
+                try {
+                    ReplayedSegments.method(division.getClass(), "setRole", RaftPeerRole.class, Object.class)
+                            .invoke(division, RaftPeerRole.LISTENER, "no voter");
+                } catch (ReflectiveOperationException another) {
+                    throw new IllegalStateException("another version of Ratis than this was written for", another);
+                }
+            }
+        }
+    }
+
     /// Does nothing on a node that votes. The caller must not hold the lock of the division.
     static void end(RaftServer.Division division) {
         if (division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER) {

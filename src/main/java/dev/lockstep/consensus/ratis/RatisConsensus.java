@@ -241,6 +241,7 @@ public final class RatisConsensus implements Consensus {
             server.close();
             throw new LostStore(damaged);
         }
+        LearnersTimer.startAsLearnerUnlessVoter(started);
         RestingThreads.rest(server, started);
     }
 

@@ -1,5 +1,7 @@
 package dev.lockstep.consensus.ratis;
 
+import java.nio.file.Files;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.ConsensusStatus;
@@ -8,6 +10,7 @@ import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +72,35 @@ final class NewcomersIT {
         Member next = cluster.withNewStore(gone);
         cluster.start(next);
         assertThat(change(next, Standing.LEARNER)).isCompleted();
+    }
+
+        /// A node that has renewed its key keeps its log, whose member list does not have the new store.
+    @Test
+    void newStoreWithAnOldLogStartsNoElectionWhileItIsALearner() throws IOException {
+        Member learner = RatisCluster.newcomer(5);
+        cluster.start(learner);
+        assertThat(change(learner, Standing.LEARNER)).isCompleted();
+        cluster.proposeUntilCommitted(here, Bytes.utf8("first"));
+        cluster.await("it learns", () -> cluster.state(learner).commands().contains("first"));
+        cluster.stop(learner);
+        assertThat(change(learner, Standing.GONE)).isCompleted();
+        Member renewed = cluster.withNewStore(learner);
+        Files.move(
+                cluster.directory(learner).getParent(),
+                cluster.directory(renewed).getParent());
+        cluster.start(renewed);
+        assertThat(change(renewed, Standing.LEARNER)).isCompleted();
+        assertThat(cluster.log(renewed).status().role()).isEqualTo(ConsensusStatus.RaftRole.LEARNER);
+
+        long term = cluster.log(here).status().term();
+        cluster.stop(here);
+        cluster.start(here);
+        cluster.proposeUntilCommitted(here, Bytes.utf8("second"));
+
+        cluster.await("it learns", () -> cluster.state(renewed).commands().contains("second"));
+        assertThat(cluster.log(renewed).status().term()).isGreaterThan(term);
+        assertThat(change(renewed, Standing.VOTER)).isCompleted();
+        cluster.await("it votes", () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
     }
 
     /// They joined one after the other, and none of them votes yet.
