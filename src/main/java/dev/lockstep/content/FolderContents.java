@@ -111,10 +111,15 @@ public final class FolderContents {
     /// Makes the file durable that is proposed with a content, if there is one.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        Stamp found = own == null ? null : folder.stat(own.path());
-        if (own != null && found != null && found.kind() == Kind.FILE) {
-            try (FileHandle file = folder.openFound(own.path())) {
-                file.datasync();
+                if (own == null) {
+            return;
+        }
+        try (var _ = folder.stay()) {
+            Stamp found = folder.stat(own.path());
+            if (found != null && found.kind() == Kind.FILE) {
+                try (FileHandle file = folder.openFound(own.path())) {
+                    file.datasync();
+                }
             }
         }
     }
