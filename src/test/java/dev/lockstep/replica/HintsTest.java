@@ -1,12 +1,21 @@
 package dev.lockstep.replica;
 
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.scan.Hints;
 import dev.lockstep.watch.Hint;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +42,36 @@ class HintsTest {
             CompletableFuture<ReplicaStatus> afterOneTurn =
                     solo.replica().status().thenComposeAsync(_ -> solo.replica().status(), solo.workers());
             assertThat(solo.answer(afterOneTurn).pending()).isGreaterThan(MANY / 4);
+        } finally {
+            solo.close();
+        }
+    }
+
+        /// The listing of a new directory reads its files before their events arrive.
+    @Test
+    void filesThatWereReadAheadOfTheirEventsAreProposedTogether() throws Exception {
+        SoloFolder solo = new SoloFolder(home);
+        try {
+            solo.start();
+            CompletableFuture<Void> drained = new CompletableFuture<>();
+            solo.drain = () -> drained;
+            List<RelativePath> files = IntStream.range(0, 50)
+                    .mapToObj(number -> RelativePath.of("new/" + number))
+                    .toList();
+            Files.createDirectory(solo.folder.resolve("new"));
+            for (RelativePath file : files) {
+                Files.writeString(solo.folder.resolve(file.toString()), "text of " + file);
+            }
+            solo.pass(Duration.ofMillis(100));
+            solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("new")));
+            solo.pass(Duration.ofMillis(100));
+            int before = solo.proposals();
+
+            files.forEach(file -> solo.replica().hint(new Hint.Dirty(file, Hint.Cause.CLOSED)));
+            drained.complete(null);
+
+            solo.until(() -> solo.catalog.read(view -> view.find(files.getLast())).isPresent());
+            assertThat(solo.proposals() - before).isBetween(1, 2);
         } finally {
             solo.close();
         }
