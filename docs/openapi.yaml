@@ -1316,6 +1316,7 @@ components:
         generated: {type: [string, 'null'], description: The rule by which the file gets no conflict copies}
         problems: {type: array, items: {type: string}, description: Lines of `.lockstepignore` that have no effect}
         generatedProblems: {type: array, items: {type: string}, description: Lines of `.lockstepgenerated` that have no effect}
+        orderedProblems: {type: array, items: {type: string}, description: Lines of `.lockstepordered` that have no effect}
     History:
       type: object
       properties:

@@ -42,7 +42,8 @@ final class Routes {
     private static final String DELETIONS = "index deletions{index time node path files names}";
     private static final String CONFLICTS = """
             conflicts{copy copyRevision copyNode copyTime copyBytes file fileRevision fileNode fileTime fileBytes}""";
-    private static final String IGNORED = "path ignored line rule replicated generated problems generatedProblems";
+    private static final String IGNORED =
+            "path ignored line rule replicated generated problems generatedProblems orderedProblems";
     private static final String TRACE = "stages{node stage ended tookMillis}";
     private static final String SYNCED = "done index absent joining unsettled{} unplaced{node} changing{reason}";
     private static final String GATHERED = "done index absent older unsettled{}";

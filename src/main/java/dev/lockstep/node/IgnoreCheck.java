@@ -12,6 +12,7 @@ import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.order.OrderedDirectories;
 import dev.lockstep.verify.PathProblem;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,11 +20,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder. Any thread.
+/// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder, and finds the lines
+/// without an effect in these files and in `.lockstepordered`. Any thread.
 public final class IgnoreCheck {
     /// Time for which the list of problems is cached: a rule may match new files.
     private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
@@ -51,6 +54,7 @@ public final class IgnoreCheck {
     /// @param generated  the rule by which the file gets no conflict copies; null if it gets them
     /// @param problems   lines of `.lockstepignore` that have no effect, with the reason
     /// @param generatedProblems the same for `.lockstepgenerated`
+    /// @param orderedProblems   the same for `.lockstepordered`
     public record Ruling(
             String path,
             boolean ignored,
@@ -59,17 +63,22 @@ public final class IgnoreCheck {
             boolean replicated,
             @Nullable String generated,
             List<String> problems,
-            List<String> generatedProblems) {
+            List<String> generatedProblems,
+            List<String> orderedProblems) {
         public Ruling {
             problems = List.copyOf(problems);
             generatedProblems = List.copyOf(generatedProblems);
+            // A node of version 1.0 does not send the field.
+            orderedProblems = List.copyOf(Objects.requireNonNullElse(orderedProblems, List.of()));
         }
 
-        /// The problems of both files, each after the name of its file.
+        /// The problems of all three files, each after the name of its file.
         public List<String> allProblems() {
-            return Stream.concat(
+            return Stream.of(
                             problems.stream().map(problem -> IgnoreRules.FILE + ": " + problem),
-                            generatedProblems.stream().map(problem -> GeneratedFiles.FILE + ": " + problem))
+                            generatedProblems.stream().map(problem -> GeneratedFiles.FILE + ": " + problem),
+                            orderedProblems.stream().map(problem -> OrderedDirectories.FILE + ": " + problem))
+                    .flatMap(lines -> lines)
                     .toList();
         }
     }
@@ -89,7 +98,8 @@ public final class IgnoreCheck {
                 isReplicated,
                 path.isRoot() || isDirectory ? null : generatedBy(path),
                 problems(IgnoreRules.FILE),
-                problems(GeneratedFiles.FILE));
+                problems(GeneratedFiles.FILE),
+                problems(OrderedDirectories.FILE));
     }
 
     private @Nullable String generatedBy(RelativePath path) throws IOException {
@@ -112,10 +122,10 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Appends the problems of both files to other ones.
+    /// Appends the problems of all three files to other ones.
     List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
-        for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE)) {
+        for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE)) {
             problems(file).forEach(problem -> all.add(new PathProblem(file.toString(), problem)));
         }
         return all;
@@ -128,7 +138,9 @@ public final class IgnoreCheck {
         try {
             Bytes text = IgnoreRules.read(folder, file);
             if (!text.equals(known.text()) || now - known.nanos() > KEPT_NANOS) {
-                IgnoreRules rules = IgnoreRules.parse(text);
+                IgnoreRules rules = file.equals(OrderedDirectories.FILE)
+                        ? OrderedDirectories.Listed.parse(text).rules()
+                        : IgnoreRules.parse(text);
                 List<String> problems = new ArrayList<>(rules.problems());
                 problems.addAll(DoubtfulRules.find(rules, folder, PATIENCE));
                 known = new Checked(text, now, List.copyOf(problems));

@@ -2,8 +2,8 @@
 /// [dev.lockstep.node.NodeConfig]. Out: a running node.
 ///
 /// May use `catalog`, `catalog.rocksdb`, `cluster`, `consensus`, `consensus.ratis`, `consensus.transport`, `content`,
-/// `edit`, `folder`, `ignore`, `index`, `index.rocksdb`, `line`, `owners`, `propose`, `query`, `replica`,
-/// `retention`, `rewind`, `state`, `transfer`, `verify`, `watch` and `wire`.
+/// `edit`, `folder`, `ignore`, `index`, `index.rocksdb`, `line`, `order`, `owners`, `propose`, `query`,
+/// `replica`, `retention`, `rewind`, `state`, `transfer`, `verify`, `watch` and `wire`.
 @NullMarked
 package dev.lockstep.node;
 

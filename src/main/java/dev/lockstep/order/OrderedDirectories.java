@@ -5,6 +5,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.SavedText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,15 +67,20 @@ public final class OrderedDirectories<D> {
 
     /// The content of [#FILE]. It has the syntax of the ignore rules, and the line `/` means the whole folder.
     public record Listed(IgnoreRules rules, Optional<Boolean> wholeFolder) {
+                /// The ignore rules would report this line as invalid.
+        private static final Pattern WHOLE_FOLDER = Pattern.compile("(?<![^\\r\\n])[ \\t]*!?/[ \\t]*(?![^\\r\\n])");
+
         public static Listed parse(Bytes text) {
-            Optional<Boolean> whole = SavedText.utf8(text)
-                    .toUtf8()
-                    .lines()
-                    .map(String::strip)
-                    .filter(line -> line.equals("/") || line.equals("!/"))
+            if (text.size() > IgnoreRules.BYTES_MAX) {
+                return new Listed(IgnoreRules.tooLarge(), Optional.empty());
+            }
+            Matcher lines =
+                    WHOLE_FOLDER.matcher(new String(SavedText.utf8(text).unsafeArray(), StandardCharsets.ISO_8859_1));
+            Optional<Boolean> whole = lines.results()
                     .reduce((_, last) -> last)
-                    .map("/"::equals);
-            return new Listed(IgnoreRules.parse(text), whole);
+                    .map(line -> !line.group().contains("!"));
+            Bytes others = Bytes.wrap(lines.replaceAll("").getBytes(StandardCharsets.ISO_8859_1));
+            return new Listed(IgnoreRules.parse(others), whole);
         }
 
         /// @return false for a line with `!`; empty if no line matches

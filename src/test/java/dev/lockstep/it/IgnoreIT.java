@@ -1,5 +1,7 @@
 package dev.lockstep.it;
 
+import java.nio.file.Path;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -141,6 +143,30 @@ final class IgnoreIT {
     }
 
     /// Saved by an editor of Windows, by somebody who does not know gitignore.
+        @Test
+    void lineThatOrdersNothingIsReported() throws Exception {
+        Path list = cluster.node(1).folder().resolve(".lockstepordered");
+        Files.writeString(list, "!/\r\n./packages/\r\n");
+        try {
+            awaitSettled();
+
+            String doubt = "line 2 matches nothing here: ./packages/; write /packages/";
+            assertThat(cluster.node(2).status().get("unsupported").toString())
+                    .contains(doubt)
+                    .doesNotContain("line 1");
+            assertThat(Launch.command(
+                                    cluster.node(2).folder(),
+                                    "doctor",
+                                    "--api",
+                                    cluster.node(2).http())
+                            .output())
+                    .contains(".lockstepordered: " + doubt);
+        } finally {
+            Files.delete(list);
+            awaitSettled();
+        }
+    }
+
     @Test
     void rulesInUtf16HoldAndWhatIgnoresNothingIsNamed() throws Exception {
         Area area = SHARED.area();

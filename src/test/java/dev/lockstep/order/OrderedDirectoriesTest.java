@@ -69,5 +69,6 @@ final class OrderedDirectoriesTest {
 
         assertThat(found.map(one -> one.isRoot() ? "/" : one.toString()).orElse("none"))
                 .isEqualTo(expected);
+        assertThat(listed.rules().problems()).isEmpty();
     }
 }
