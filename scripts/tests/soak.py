@@ -88,7 +88,7 @@ class Machine(Server):
     def set_up(self, folder: str, *words: str) -> None:
         self.folders[folder] = Folder(os.path.join(self.home, folder))
         done = self.ask(*words, "--no-start", "--id", self.name, "--folder", self.folders[folder].path,
-                        "--listen", f"srv{self.number}:{8000 + len(self.folders)}")
+                        "--listen", f"srv{self.number}:{8000 + len(self.folders)}", seconds=240)
         assert done.returncode == 0, done.stderr
 
     def runs(self) -> bool:
