@@ -43,6 +43,8 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
+        /// Contents that were written shortly before a power loss, and were whole after it.
+    private final Set<Owed> youngAtLoss = new HashSet<>();
     /// Copies of undone versions that a restore has taken.
     private final Set<Digest> restoredAway = new HashSet<>();
     /// By machine, contents that came into its folder: in how many files more than programs destroyed.
@@ -240,23 +242,37 @@ final class Ledger {
                     settled.add(one);
                 }
                 if (isSettled || simulation.isCommitted(one.digest())) {
-                    committedBeforeLoss.add(one);
+                                        committedBeforeLoss.add(one);
                 }
+            } else if (!isSettled) {
+                youngAtLoss.add(one);
             }
         });
     }
 
-    BeforeLoss beforeRestore(SimulatedMachine machine) {
+        /// Whether the node could not distinguish a content from the damage of a power loss, and has kept it as an undone
+    /// version. It is still owed, so it has to be found by its name in the end.
+    boolean isUndoneAfterLoss(Owed one) {
+        return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
+    }
+
+    private Set<Digest> undoneCopies(SimulatedMachine machine) {
+        Set<Digest> copies = new HashSet<>();
         Inode undone = machine.disk().findOrNull(machine.state(), UndoneFiles.DIRECTORY);
         if (undone != null) {
             Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
-                restoredAway.add(digests.of(inode));
+                copies.add(digests.of(inode));
                 // The copy of a file that was appended to has only the new bytes, so its digest names no version.
                 if (path.toString().contains(".added-after-")) {
-                    restoredAway.addAll(written.getOrDefault(machine, Set.of()));
+                    copies.addAll(written.getOrDefault(machine, Set.of()));
                 }
             });
         }
+        return copies;
+    }
+
+    BeforeLoss beforeRestore(SimulatedMachine machine) {
+        restoredAway.addAll(undoneCopies(machine));
         return beforeLoss(machine);
     }
 

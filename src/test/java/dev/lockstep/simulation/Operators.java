@@ -190,7 +190,7 @@ final class Operators {
             }
             if (simulation.isCommitted(one.digest())) {
                 confirmed.add(new Content.File(one.digest(), one.inode().bytes.length));
-            } else {
+            } else if (!simulation.ledger().isUndoneAfterLoss(one)) {
                 simulation.violation("sync is done, but not committed: " + path + ", " + one);
             }
         });
