@@ -36,14 +36,16 @@ final class ReadLease implements AutoCloseable {
     /// The state of a file that was taken out of the folder.
     enum State {
         AS_EXPECTED,
-        /// It seems as expected, but it is too large to be read at once, or there is no lease: see [DoubtfulFiles].
+                /// No program has it open for writing, but it is too large to be read at once: see [DoubtfulFiles].
+        UNREAD,
+        /// It seems as expected, but there is no lease: see [DoubtfulFiles].
         DOUBTFUL,
         /// A program has it open for writing.
         OPEN,
         CHANGED;
 
         boolean mayStayOut() {
-            return this == AS_EXPECTED || this == DOUBTFUL;
+            return this == AS_EXPECTED || this == UNREAD || this == DOUBTFUL;
         }
     }
 
@@ -56,7 +58,10 @@ final class ReadLease implements AutoCloseable {
             if (!lease.isAsExpected() || lease.hasBlockedWriter()) {
                 return State.CHANGED;
             }
-            return lease.isCertain() && !isLarge(content) ? State.AS_EXPECTED : State.DOUBTFUL;
+            if (!lease.isCertain()) {
+                return State.DOUBTFUL;
+            }
+            return isLarge(content) ? State.UNREAD : State.AS_EXPECTED;
         }
     }
 

@@ -1175,6 +1175,21 @@ final class FoundBySimulationTest {
         }
     }
 
+        /// The third node cannot place the version, and programs overwrite it on the other two.
+    @Test
+    void receivedContentIsKeptWhileAnOpenFileIsInItsWay() {
+        acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
+        happens(8482.455, new Happening.Syncs(3));
+        happens(9538.512, new Happening.Syncs(2));
+        acts(9542.609, 1, new UserStep.Export(at("x.pyc"), 9000004, 4500), 0);
+        happens(9542.609, new Happening.Gathers(1, 142415));
+        acts(9888.784, 3, new UserStep.Open(9000009, at("x.pyc"), UserStep.Opening.TRUNCATE), 3);
+        happens(9957.907, new Happening.Gathers(2, 567143));
+        acts(10309.165, 2, new UserStep.Open(9000013, at("x.pyc"), UserStep.Opening.TRUNCATE), 0);
+        acts(10477.751, 1, new UserStep.Export(at("x.pyc"), 9000017, 1), 0);
+        assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
+
     /// The sync point has noted the name of the new file. The loss undoes the rename that another node has ordered
     /// since.
     @Test

@@ -416,12 +416,14 @@ final class Ledger {
         Inode inode = machine.disk().there(machine.folder(), target);
         if (inode.kind == Kind.FILE) {
             Bytes content = Bytes.wrap(inode.bytes);
-            stands(machine, digests.of(content), 1);
-            // The file that the node found there may be torn, and is only put back.
+                        // The file that the node found there may be torn, and is only put back.
             boolean isPutBack = StagedName.parse(source.name())
                     .filter(name -> name.expected().endsWith(digests.of(content).toString()))
                     .isPresent();
-            if (!isPutBack) {
+                        if (isPutBack) {
+                withdraw(machine, machine.disk().findOrNull(from.top(), source));
+            } else {
+                stands(machine, digests.of(content), 1);
                 placed.add(new Placed(
                         machine,
                         target,
@@ -434,6 +436,14 @@ final class Ledger {
         StagedName.parse(source.name())
                 .filter(name -> name.placed().endsWith(digests.of(inode).toString()))
                 .ifPresent(name -> noteOrder(machine, name, target));
+    }
+
+        /// A node has undone an exchange, so its own file counts as never placed.
+    private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
+        if (own != null && own.kind == Kind.FILE) {
+            standing.computeIfAbsent(machine, _ -> new HashMap<>())
+                    .computeIfPresent(digests.of(own), (_, files) -> files == 1 ? null : files - 1);
+        }
     }
 
     /// A process drops a file of its own. What was a program's before may go if the folder has the same bytes.
