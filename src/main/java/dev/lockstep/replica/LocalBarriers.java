@@ -45,6 +45,9 @@ final class LocalBarriers implements TurnTaker {
         /// Files whose changes this barrier still waits for; null until all paths reported before it are scanned.
         private @Nullable Set<Inode> differing;
 
+                /// See [Steps#replacedDirectories]; the value when `differing` was collected.
+        private long replacedDirectories;
+
         private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
             this.subtree = subtree;
             this.sequence = sequence;
@@ -119,6 +122,10 @@ final class LocalBarriers implements TurnTaker {
         }
         Map<Subtree, Long> oldest = new HashMap<>();
         waiting.removeIf(barrier -> {
+                        if (barrier.replacedDirectories != steps.replacedDirectories()) {
+                barrier.replacedDirectories = steps.replacedDirectories();
+                barrier.differing = null;
+            }
             if (barrier.differing == null
                     && (observation.areAllListed() || guard.haltReason() != null)
                     && oldest.computeIfAbsent(barrier.subtree, scans::oldestSequence) > barrier.sequence) {
@@ -144,7 +151,14 @@ final class LocalBarriers implements TurnTaker {
             one.left = new HashSet<>(files.unplaced(one.subtree, one.logIndex).keySet());
         }
         one.left.removeIf(id -> !backlog.contains(id));
-        return one.left.isEmpty() && one.arrived.complete(null);
+        return one.left.isEmpty() && !hasUncommittedSurvivor(one.subtree) && one.arrived.complete(null);
+    }
+
+    /// Such a file is in this folder, but not in the catalog.
+    private boolean hasUncommittedSurvivor(Subtree subtree) {
+        return steps.survivors().stream()
+                .anyMatch(
+                        file -> !needsNoWait(file) && files.path(file, subtree).isPresent());
     }
 
     private boolean isPassed(Placing one, long handledIndex, Set<EntryId> toPlace, long passable) {

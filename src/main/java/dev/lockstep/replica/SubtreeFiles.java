@@ -1,16 +1,25 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.model.Limits;
+import dev.lockstep.model.Name;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.reconcile.ProposedFiles;
 import dev.lockstep.scan.Observation;
 import dev.lockstep.scan.Subtree;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,13 +47,33 @@ record SubtreeFiles(
         return files;
     }
 
-    /// The path of a file on disk, in the index or in its proposal; empty if none of them is in the subtree.
+        /// The path of a file on disk, in the index, in its proposal, or after the committed renames of its directories;
+    /// empty if none of them is in the subtree.
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);
         IndexRecord record = index.record(file);
         return (item == null ? Optional.<RelativePath>empty() : within(locations.path(item.diskName()), subtree))
                 .or(() -> record == null ? Optional.empty() : path(record, subtree))
-                .or(() -> proposals.agreed(file).flatMap(agreed -> path(agreed, subtree)));
+                .or(() -> proposals.agreed(file).flatMap(agreed -> path(agreed, subtree)))
+                .or(() -> item == null ? Optional.empty() : within(futurePath(item), subtree));
+    }
+
+    /// @return null if no directory above has an entry
+    private @Nullable RelativePath futurePath(Item file) {
+        Deque<Name> names = new ArrayDeque<>();
+        for (Item at = file; at != null && names.size() < Limits.PATH_BYTES_MAX; ) {
+            names.push(at.diskName().name());
+            IndexRecord directory = index.record(at.diskName().directory());
+            if (directory != null) {
+                RelativePath path = catalog.<@Nullable RelativePath>read(view -> view.path(directory.id()));
+                while (path != null && !names.isEmpty()) {
+                    path = path.child(names.pop());
+                }
+                return path;
+            }
+            at = observation.item(at.diskName().directory());
+        }
+        return null;
     }
 
     /// The entries that lack a commit up to `logIndex` in the folder, each with its path in the catalog or in the

@@ -138,6 +138,55 @@ final class SubtreeBarrierTest {
         assertThat(solo.files()).doesNotContainKey("jobs/work/in");
     }
 
+        @ParameterizedTest
+    @ValueSource(strings = {"jobs/work", "jobs/work/in"})
+    void deletionsInADirectoryThatWasMadeAgainAreWaitedFor(String path) throws Exception {
+        solo.stop();
+        Files.move(solo.folder.resolve("jobs"), home.resolve("old"));
+        Files.createDirectory(solo.folder.resolve("jobs"));
+        CompletableFuture<Void> held = solo.holdProposals();
+        solo.launch();
+        CompletableFuture<Void> barrier = solo.replica().barrier(RelativePath.of(path), true);
+        solo.pass(Duration.ofSeconds(5));
+        assertThat(barrier).isNotDone();
+
+        held.complete(null);
+        solo.answer(barrier);
+        assertThat(solo.catalog.<Boolean>read(
+                        view -> view.find(RelativePath.of(path)).isPresent()))
+                .isFalse();
+    }
+
+    @Test
+    void fileThatOutlivesItsDeletionIsCommittedAgainBeforeTheArrival() throws Exception {
+        CompletableFuture<Void> held = solo.holdProposals();
+        save("jobs/work/in");
+        solo.peerDeletes("jobs/work/in");
+        CompletableFuture<Void> arrived = solo.replica().arrived(WORK, solo.logIndex());
+        solo.pass(Duration.ofSeconds(5));
+        assertThat(arrived).isNotDone();
+
+        held.complete(null);
+        solo.answer(arrived);
+        assertThat(solo.entry("jobs/work/in").content()).isEqualTo(SoloFolder.file("two"));
+    }
+
+        @Test
+    void changeInADirectoryThatIsAboutToBeMovedToThePathIsWaitedFor() throws Exception {
+        solo.holdCommits();
+        solo.peerMoves("other", "jobs/work/other");
+        CompletableFuture<Void> held = solo.holdProposals();
+        save("other/out");
+        CompletableFuture<Void> barrier = solo.replica().barrier(WORK, false);
+        solo.pass(Duration.ofSeconds(1));
+        assertThat(barrier).isNotDone();
+
+        solo.tellCommits();
+        held.complete(null);
+        solo.answer(barrier);
+        assertThat(solo.entry("jobs/work/other/out").content()).isEqualTo(SoloFolder.file("two"));
+    }
+
     private void save(String path) throws IOException {
         Files.writeString(solo.folder.resolve(path), "two");
         solo.replica().hint(new Hint.Dirty(RelativePath.of(path), Hint.Cause.CLOSED));
