@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import java.util.Objects;
+
 import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,6 +28,7 @@ import java.util.function.Predicate;
 /// entries, and the files of a new directory are in its proposal or wait until it has an entry.
 final class Lineup {
     private final List<List<Step.ProposedChange>> planned;
+        private final FolderIndex index;
     private final Map<Inode, Integer> groupOf = new HashMap<>();
 
     /// The groups that take an entry away from a name, and out of a directory.
@@ -37,7 +41,8 @@ final class Lineup {
     record Arranged(List<List<Step.ProposedChange>> groups, Set<Inode> blocked) {}
 
     Lineup(List<List<Step.ProposedChange>> planned, FolderIndex index) {
-        this.planned = planned;
+                this.planned = planned;
+        this.index = index;
         for (int group = 0; group < planned.size(); group++) {
             for (Step.ProposedChange change : planned.get(group)) {
                 for (IndexRecord agreed : change.agreed()) {
@@ -129,7 +134,7 @@ final class Lineup {
             Integer group = groupOf.get(file);
             if (group != null
                     && !taken.contains(file)
-                    && !(isOfNewDirectory(group) ? takeNew(file, group) : takeWhole(group))) {
+                    && !(isOfNewDirectory(group) ? takeNew(file, group) : takeWhole(group) || takeAhead(file, group))) {
                 blocked.add(file);
             }
             turn.batch().ifPresent(batch -> {
@@ -146,10 +151,38 @@ final class Lineup {
 
         private boolean takeWhole(int group) {
             List<Step.ProposedChange> changes = planned.get(group);
-            return unitOf.containsKey(group)
+                        return unitOf.containsKey(group)
                     || (allowed.keySet().containsAll(files(changes))
+                            && !(hasMove(changes) && hasAny(changes, this::mustGoAhead))
                             && takeNeeded(group, changes)
                             && append(group, changes));
+        }
+
+                        /// Takes a new directory without the moves into it. These may be waiting for an earlier new file in the
+        /// directory, which is planned only when the directory has an entry.
+        private boolean takeAhead(Inode directory, int group) {
+            return planned.get(group).stream()
+                    .filter(change -> mayGoAhead(change) && inode(change).equals(directory))
+                    .anyMatch(change -> append(planned.size() + taken.size(), List.of(change)));
+        }
+
+        /// Whether the change makes a directory under a free name in a known one.
+        private boolean mayGoAhead(Step.ProposedChange change) {
+            if (!(change.change() instanceof Change.Put put && put.content().isDirectory())) {
+                return false;
+            }
+            DiskName name = change.agreed().getFirst().diskName();
+            return index.at(name) == null
+                    && (name.directory().equals(Inode.ROOT) || index.record(name.directory()) != null);
+        }
+
+        /// The moves into new directories are one change. In an ordered directory each needs a position of its own,
+        /// which it gets once its directory has an entry.
+        private boolean mustGoAhead(Step.ProposedChange change) {
+            return mayGoAhead(change)
+                    && Objects.requireNonNull(allowed.get(inode(change)))
+                            .ordered()
+                            .isPresent();
         }
 
         /// A file takes the new directories above it along, and those that have no order.

@@ -151,6 +151,11 @@ public final class NameEvents {
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
 
+        /// The file had left the path at `first`, and may have got its new position as late as `last`.
+    void underWay(RelativePath path, Completion first, Completion last) {
+        add(new Event(path, first, last, clock.getAsLong(), false));
+    }
+
     void attributesChanged(RelativePath path, Completion position) {
         add(new Event(path, position, position, clock.getAsLong(), false));
     }

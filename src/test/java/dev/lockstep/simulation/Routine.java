@@ -1,10 +1,13 @@
 package dev.lockstep.simulation;
 
+import java.util.Collections;
+
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -206,6 +209,9 @@ enum Routine {
                     unpacked.add(publish(in("objects/d" + random.nextInt(4) + "/o" + lastToken), copies()));
                     pause(0, 1);
                 }
+                                if (random.nextInt(3) == 0) {
+                    unpacked.addAll(receiveInQuarantine());
+                }
                 replace(in("refs/heads/main"));
                 pause(0, pauseMillisMax);
                 if (random.nextInt(3) == 0) {
@@ -220,6 +226,27 @@ enum Routine {
             }
             trouble(random.nextLong(beganNanos, nowNanos + 100 * MILLI));
             pause(4_000, 5_000);
+        }
+
+                /// The objects of a push are written into a temporary directory, and then moved into new ones. Some are
+        /// replicated before that.
+        private List<RelativePath> receiveInQuarantine() {
+            RelativePath quarantine = in("objects/incoming" + lastToken);
+            String directory = "objects/q" + lastToken + "-";
+            List<RelativePath> received = new ArrayList<>();
+            for (int objects = 2 + random.nextInt(4); objects > 0; objects--) {
+                received.add(publish(quarantine.child(Name.of("o" + lastToken)), copies()));
+                pause(0, random.nextBoolean() ? 100 : 1);
+            }
+            Collections.shuffle(received, random);
+            received.replaceAll(object -> {
+                RelativePath file = in(directory + random.nextInt(2)).child(object.name());
+                then(1, new UserStep.MakeDirectories(file.parent()));
+                then(1, new UserStep.Rename(object, file, RenameMode.REPLACE));
+                return file;
+            });
+            then(1, new UserStep.RemoveTree(quarantine));
+            return received;
         }
 
         /// Writes a file under a temporary name, and links or renames it to its own.
