@@ -1,6 +1,9 @@
 package dev.lockstep.order;
 
+import java.util.Comparator;
+
 import dev.lockstep.model.Revision;
+import java.util.Comparator;
 
 /// The position of a change in the order in which programs completed their changes on one node.
 ///
@@ -17,6 +20,10 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
     public static final Completion EARLIEST = new Completion(Long.MIN_VALUE, -1, 0, 0);
 
     public static final Completion NEVER = new Completion(Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
+
+        /// By the earliest moment at which a change may have been completed, see [#mayPrecede].
+    static final Comparator<Completion> BY_EVENT = Comparator.comparingLong(Completion::sequence)
+            .thenComparingLong(one -> one.isListed() ? Long.MIN_VALUE : one.number());
 
     public static Completion ofEvent(long timeNanos, long sequence) {
         return new Completion(timeNanos, sequence, 0, 1);

@@ -134,10 +134,9 @@ public final class OrderPass<K> {
 
     /// Sweeps over both lists in the order of their events.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
-        Comparator<Completion> byEvent = Comparator.comparingLong(Completion::sequence)
-                .thenComparingLong(one -> one.isListed() ? Long.MIN_VALUE : one.number());
-        moved.sort(Comparator.comparing(turn -> turn.position, byEvent));
-        substitutes.sort(Comparator.comparing(turn -> turn.change.span().first(), byEvent));
+        
+        moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
+        substitutes.sort(Comparator.comparing(turn -> turn.change.span().first(), Completion.BY_EVENT));
         Completion latest = Completion.EARLIEST;
         int next = 0;
         for (Turn<K> turn : moved) {

@@ -100,12 +100,8 @@ final class LocalChanges {
         private Survey(long nowNanos) {
             this.nowNanos = nowNanos;
             noticed = new HashMap<>();
-            // A file that was renamed while it waited is there twice.
-            order.waiting(backlog.resting())
-                    .forEach(file -> closed.merge(
-                            file.item().inode(),
-                            file,
-                            (one, other) -> one.closing().isBefore(other.closing()) ? other : one));
+                        order.waiting(backlog.resting())
+                    .forEach(file -> closed.merge(file.item().inode(), file, ClosedFile::ofBothNames));
             this.events = new OrderedEvents(order.names(), scans, observation, index, proposals.files());
             Stream.of(
                             closed.keySet(),
