@@ -1190,6 +1190,28 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
+        /// A program writes while the node sets the time, so the record has the new stamp. The node's own event follows.
+    @Test
+    void editWithTheRecordedStampIsNotForgottenAtTheNextEvent() {
+        acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);
+        acts(2294.353, 3, new UserStep.MakeDirectories(at(".#b/d")), 1);
+        acts(2294.353, 3, new UserStep.Open(1, at(".#b/d/.~lock.a#"), UserStep.Opening.TRUNCATE), 36);
+        acts(2294.576, 3, new UserStep.Write(1, 1, 1), 8);
+        acts(2294.576, 3, new UserStep.Write(1, 2, 1), 10);
+        acts(2294.576, 3, new UserStep.Close(1), 15);
+        acts(2294.714, 3, new UserStep.Open(2, at("d"), UserStep.Opening.TRUNCATE), 0);
+        acts(2294.714, 3, new UserStep.Open(3, at("d"), UserStep.Opening.TRUNCATE), 0);
+        acts(2295.369, 3, new UserStep.Write(3, 4, 1), 9);
+        acts(2295.369, 3, new UserStep.Close(3), 0);
+        acts(2304.352, 3, new UserStep.Write(2, 3, 2), 0);
+        acts(2304.352, 3, new UserStep.Close(2), 0);
+        acts(2499.061, 1, new UserStep.SaveRules("a/b\nd\n"), 38);
+        acts(2536.041, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 20);
+        acts(3021.779, 2, new UserStep.Touch(at("d"), 0), 0);
+        acts(3021.779, 3, new UserStep.Sneak(at("d"), 5), 4);
+        assertHolds(new Setting(9618827, 3, 1000000, true, 15, 2000000, false, false, false, true, false));
+    }
+
     /// The sync point has noted the name of the new file. The loss undoes the rename that another node has ordered
     /// since.
     @Test
