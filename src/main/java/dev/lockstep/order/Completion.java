@@ -70,11 +70,7 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
 
     /// Whether it is later than the other one, and not of the same event, tick or commit.
         boolean isWellAfter(Completion other) {
-        if (sequence == other.sequence && !isListed() && !other.isListed()) {
-            // The two names of a rename may have different times.
-            return false;
-        }
-        return timeNanos != other.timeNanos ? timeNanos > other.timeNanos : sequence > other.sequence;
+                return timeNanos != other.timeNanos ? timeNanos > other.timeNanos : sequence > other.sequence;
     }
 
     public Completion min(Completion other) {
