@@ -111,7 +111,7 @@ public final class FolderContents {
     /// Makes the file durable that is proposed with a content, if there is one.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-                if (own == null) {
+        if (own == null) {
             return;
         }
         try (var _ = folder.stay()) {

@@ -36,7 +36,7 @@ final class ReadLease implements AutoCloseable {
     /// The state of a file that was taken out of the folder.
     enum State {
         AS_EXPECTED,
-                /// No program has it open for writing, but it is too large to be read at once: see [DoubtfulFiles].
+        /// No program has it open for writing, but it is too large to be read at once: see [DoubtfulFiles].
         UNREAD,
         /// It seems as expected, but there is no lease: see [DoubtfulFiles].
         DOUBTFUL,

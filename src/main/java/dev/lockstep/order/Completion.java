@@ -1,7 +1,5 @@
 package dev.lockstep.order;
 
-import java.util.Comparator;
-
 import dev.lockstep.model.Revision;
 import java.util.Comparator;
 
@@ -21,7 +19,7 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
 
     public static final Completion NEVER = new Completion(Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-        /// By the earliest moment at which a change may have been completed, see [#mayPrecede].
+    /// By the earliest moment at which a change may have been completed, see [#mayPrecede].
     static final Comparator<Completion> BY_EVENT = Comparator.comparingLong(Completion::sequence)
             .thenComparingLong(one -> one.isListed() ? Long.MIN_VALUE : one.number());
 
@@ -69,8 +67,8 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
     }
 
     /// Whether it is later than the other one, and not of the same event, tick or commit.
-        boolean isWellAfter(Completion other) {
-                return timeNanos != other.timeNanos ? timeNanos > other.timeNanos : sequence > other.sequence;
+    boolean isWellAfter(Completion other) {
+        return timeNanos != other.timeNanos ? timeNanos > other.timeNanos : sequence > other.sequence;
     }
 
     public Completion min(Completion other) {

@@ -134,7 +134,7 @@ public final class OrderPass<K> {
 
     /// Sweeps over both lists in the order of their events.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
-        
+
         moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
         substitutes.sort(Comparator.comparing(turn -> turn.change.span().first(), Completion.BY_EVENT));
         Completion latest = Completion.EARLIEST;

@@ -67,7 +67,7 @@ public final class OrderedDirectories<D> {
 
     /// The content of [#FILE]. It has the syntax of the ignore rules, and the line `/` means the whole folder.
     public record Listed(IgnoreRules rules, Optional<Boolean> wholeFolder) {
-                /// The ignore rules would report this line as invalid.
+        /// The ignore rules would report this line as invalid.
         private static final Pattern WHOLE_FOLDER = Pattern.compile("(?<![^\\r\\n])[ \\t]*!?/[ \\t]*(?![^\\r\\n])");
 
         public static Listed parse(Bytes text) {

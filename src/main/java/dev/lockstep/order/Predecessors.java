@@ -29,7 +29,7 @@ public final class Predecessors {
     private record Held(PendingChange<?> change, Obstacle cause) {
         /// @return the one that may have been completed first
         private static Held earlier(@Nullable Held known, Held next) {
-                        return known == null || Completion.BY_EVENT.compare(next.first(), known.first()) < 0 ? next : known;
+            return known == null || Completion.BY_EVENT.compare(next.first(), known.first()) < 0 ? next : known;
         }
 
         private Completion first() {

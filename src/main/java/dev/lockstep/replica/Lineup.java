@@ -1,7 +1,5 @@
 package dev.lockstep.replica;
 
-import java.util.Objects;
-
 import dev.lockstep.index.DiskName;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
@@ -28,7 +26,7 @@ import java.util.function.Predicate;
 /// entries, and the files of a new directory are in its proposal or wait until it has an entry.
 final class Lineup {
     private final List<List<Step.ProposedChange>> planned;
-        private final FolderIndex index;
+    private final FolderIndex index;
     private final Map<Inode, Integer> groupOf = new HashMap<>();
 
     /// The groups that take an entry away from a name, and out of a directory.
@@ -41,7 +39,7 @@ final class Lineup {
     record Arranged(List<List<Step.ProposedChange>> groups, Set<Inode> blocked) {}
 
     Lineup(List<List<Step.ProposedChange>> planned, FolderIndex index) {
-                this.planned = planned;
+        this.planned = planned;
         this.index = index;
         for (int group = 0; group < planned.size(); group++) {
             for (Step.ProposedChange change : planned.get(group)) {
@@ -151,14 +149,14 @@ final class Lineup {
 
         private boolean takeWhole(int group) {
             List<Step.ProposedChange> changes = planned.get(group);
-                        return unitOf.containsKey(group)
+            return unitOf.containsKey(group)
                     || (allowed.keySet().containsAll(files(changes))
                             && !(hasMove(changes) && hasAny(changes, this::mustGoAhead))
                             && takeNeeded(group, changes)
                             && append(group, changes));
         }
 
-                        /// Takes a new directory without the moves into it. These may be waiting for an earlier new file in the
+        /// Takes a new directory without the moves into it. These may be waiting for an earlier new file in the
         /// directory, which is planned only when the directory has an entry.
         private boolean takeAhead(Inode directory, int group) {
             return planned.get(group).stream()

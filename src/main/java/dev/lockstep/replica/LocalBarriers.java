@@ -45,7 +45,7 @@ final class LocalBarriers implements TurnTaker {
         /// Files whose changes this barrier still waits for; null until all paths reported before it are scanned.
         private @Nullable Set<Inode> differing;
 
-                /// See [Steps#replacedDirectories]; the value when `differing` was collected.
+        /// See [Steps#replacedDirectories]; the value when `differing` was collected.
         private long replacedDirectories;
 
         private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
@@ -122,7 +122,7 @@ final class LocalBarriers implements TurnTaker {
         }
         Map<Subtree, Long> oldest = new HashMap<>();
         waiting.removeIf(barrier -> {
-                        if (barrier.replacedDirectories != steps.replacedDirectories()) {
+            if (barrier.replacedDirectories != steps.replacedDirectories()) {
                 barrier.replacedDirectories = steps.replacedDirectories();
                 barrier.differing = null;
             }

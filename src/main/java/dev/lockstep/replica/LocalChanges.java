@@ -100,7 +100,7 @@ final class LocalChanges {
         private Survey(long nowNanos) {
             this.nowNanos = nowNanos;
             noticed = new HashMap<>();
-                        order.waiting(backlog.resting())
+            order.waiting(backlog.resting())
                     .forEach(file -> closed.merge(file.item().inode(), file, ClosedFile::ofBothNames));
             this.events = new OrderedEvents(order.names(), scans, observation, index, proposals.files());
             Stream.of(

@@ -1,10 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.model.Limits;
-import dev.lockstep.model.Name;
-import java.util.ArrayDeque;
-import java.util.Deque;
-
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
@@ -47,7 +42,7 @@ record SubtreeFiles(
         return files;
     }
 
-        /// The path of a file on disk, in the index, in its proposal, or after the committed renames of its directories;
+    /// The path of a file on disk, in the index, in its proposal, or after the committed renames of its directories;
     /// empty if none of them is in the subtree.
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);

@@ -151,7 +151,7 @@ public final class NameEvents {
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
 
-        /// The file had left the path at `first`, and may have got its new position as late as `last`.
+    /// The file had left the path at `first`, and may have got its new position as late as `last`.
     void underWay(RelativePath path, Completion first, Completion last) {
         add(new Event(path, first, last, clock.getAsLong(), false));
     }

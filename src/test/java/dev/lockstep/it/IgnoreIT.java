@@ -1,11 +1,10 @@
 package dev.lockstep.it;
 
-import java.nio.file.Path;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -143,7 +142,7 @@ final class IgnoreIT {
     }
 
     /// Saved by an editor of Windows, by somebody who does not know gitignore.
-        @Test
+    @Test
     void lineThatOrdersNothingIsReported() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");
         Files.writeString(list, "!/\r\n./packages/\r\n");

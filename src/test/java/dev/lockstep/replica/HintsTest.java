@@ -1,10 +1,5 @@
 package dev.lockstep.replica;
 
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.List;
-import java.util.stream.IntStream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.model.RelativePath;
@@ -47,7 +42,7 @@ class HintsTest {
         }
     }
 
-        /// The listing of a new directory reads its files before their events arrive.
+    /// The listing of a new directory reads its files before their events arrive.
     @Test
     void filesThatWereReadAheadOfTheirEventsAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);
@@ -70,7 +65,8 @@ class HintsTest {
             files.forEach(file -> solo.replica().hint(new Hint.Dirty(file, Hint.Cause.CLOSED)));
             drained.complete(null);
 
-            solo.until(() -> solo.catalog.read(view -> view.find(files.getLast())).isPresent());
+            solo.until(
+                    () -> solo.catalog.read(view -> view.find(files.getLast())).isPresent());
             assertThat(solo.proposals() - before).isBetween(1, 2);
         } finally {
             solo.close();

@@ -138,7 +138,7 @@ final class SubtreeBarrierTest {
         assertThat(solo.files()).doesNotContainKey("jobs/work/in");
     }
 
-        @ParameterizedTest
+    @ParameterizedTest
     @ValueSource(strings = {"jobs/work", "jobs/work/in"})
     void deletionsInADirectoryThatWasMadeAgainAreWaitedFor(String path) throws Exception {
         solo.stop();
@@ -171,7 +171,7 @@ final class SubtreeBarrierTest {
         assertThat(solo.entry("jobs/work/in").content()).isEqualTo(SoloFolder.file("two"));
     }
 
-        @Test
+    @Test
     void changeInADirectoryThatIsAboutToBeMovedToThePathIsWaitedFor() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");

@@ -1175,7 +1175,7 @@ final class FoundBySimulationTest {
         }
     }
 
-        /// The third node cannot place the version, and programs overwrite it on the other two.
+    /// The third node cannot place the version, and programs overwrite it on the other two.
     @Test
     void receivedContentIsKeptWhileAnOpenFileIsInItsWay() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -1190,7 +1190,7 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-        /// A program writes while the node sets the time, so the record has the new stamp. The node's own event follows.
+    /// A program writes while the node sets the time, so the record has the new stamp. The node's own event follows.
     @Test
     void editWithTheRecordedStampIsNotForgottenAtTheNextEvent() {
         acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);

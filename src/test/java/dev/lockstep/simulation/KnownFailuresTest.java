@@ -61,7 +61,7 @@ final class KnownFailuresTest {
                 "node 4 proposes damage as an edit: .*sizeBytes=0.*");
     }
 
-        @Test
+    @Test
     void filesOfADirectoryThatWasMadeAgainReturnAfterAPowerLoss() {
         acts(3525.651, 1, new UserStep.MakeDirectories(at("b/c")), 1);
         acts(3525.651, 1, new UserStep.Open(2, at("b/c/a"), Opening.TRUNCATE), 0);
@@ -76,7 +76,8 @@ final class KnownFailuresTest {
         acts(20051.072, 1, new UserStep.MakeDirectories(at("b")), 5);
         happens(65461.880, new Happening.IsFinal(1));
         happens(65461.880, new Happening.PowerLost(1, 0));
-        assertShows(new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false), "undone: b/.*");
+        assertShows(
+                new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false), "undone: b/.*");
     }
 
     /// The file is renamed as an editor's backup while a program has it open, and so becomes a new entry.

@@ -43,7 +43,7 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
-        /// Contents that were written shortly before a power loss, and were whole after it.
+    /// Contents that were written shortly before a power loss, and were whole after it.
     private final Set<Owed> youngAtLoss = new HashSet<>();
     /// Copies of undone versions that a restore has taken.
     private final Set<Digest> restoredAway = new HashSet<>();
@@ -242,7 +242,7 @@ final class Ledger {
                     settled.add(one);
                 }
                 if (isSettled || simulation.isCommitted(one.digest())) {
-                                        committedBeforeLoss.add(one);
+                    committedBeforeLoss.add(one);
                 }
             } else if (!isSettled) {
                 youngAtLoss.add(one);
@@ -250,7 +250,7 @@ final class Ledger {
         });
     }
 
-        /// Whether the node could not distinguish a content from the damage of a power loss, and has kept it as an undone
+    /// Whether the node could not distinguish a content from the damage of a power loss, and has kept it as an undone
     /// version. It is still owed, so it has to be found by its name in the end.
     boolean isUndoneAfterLoss(Owed one) {
         return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
@@ -416,11 +416,11 @@ final class Ledger {
         Inode inode = machine.disk().there(machine.folder(), target);
         if (inode.kind == Kind.FILE) {
             Bytes content = Bytes.wrap(inode.bytes);
-                        // The file that the node found there may be torn, and is only put back.
+            // The file that the node found there may be torn, and is only put back.
             boolean isPutBack = StagedName.parse(source.name())
                     .filter(name -> name.expected().endsWith(digests.of(content).toString()))
                     .isPresent();
-                        if (isPutBack) {
+            if (isPutBack) {
                 withdraw(machine, machine.disk().findOrNull(from.top(), source));
             } else {
                 stands(machine, digests.of(content), 1);
@@ -438,7 +438,7 @@ final class Ledger {
                 .ifPresent(name -> noteOrder(machine, name, target));
     }
 
-        /// A node has undone an exchange, so its own file counts as never placed.
+    /// A node has undone an exchange, so its own file counts as never placed.
     private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
         if (own != null && own.kind == Kind.FILE) {
             standing.computeIfAbsent(machine, _ -> new HashMap<>())

@@ -112,7 +112,8 @@ final class PrefixOracle {
                     && !isBehindStandIn(earlier, change)
                     && !isRenamed(token, earlier.path());
         }
-        return later.isEmpty() || (change.token() == DELETED && later.stream().noneMatch(one -> one.token() == DELETED));
+        return later.isEmpty()
+                || (change.token() == DELETED && later.stream().noneMatch(one -> one.token() == DELETED));
     }
 
     /// If the file was deleted under its new name, that deletion stands in for the rename.

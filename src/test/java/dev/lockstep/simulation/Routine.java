@@ -1,7 +1,5 @@
 package dev.lockstep.simulation;
 
-import java.util.Collections;
-
 import dev.lockstep.folder.RenameMode;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
@@ -209,7 +207,7 @@ enum Routine {
                     unpacked.add(publish(in("objects/d" + random.nextInt(4) + "/o" + lastToken), copies()));
                     pause(0, 1);
                 }
-                                if (random.nextInt(3) == 0) {
+                if (random.nextInt(3) == 0) {
                     unpacked.addAll(receiveInQuarantine());
                 }
                 replace(in("refs/heads/main"));
@@ -228,7 +226,7 @@ enum Routine {
             pause(4_000, 5_000);
         }
 
-                /// The objects of a push are written into a temporary directory, and then moved into new ones. Some are
+        /// The objects of a push are written into a temporary directory, and then moved into new ones. Some are
         /// replicated before that.
         private List<RelativePath> receiveInQuarantine() {
             RelativePath quarantine = in("objects/incoming" + lastToken);

@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 final class LearnersTimer {
     private LearnersTimer() {}
 
-        /// Makes a node a learner if its own member list does not have it as a voter. Ratis starts an unlisted node as a
+    /// Makes a node a learner if its own member list does not have it as a voter. Ratis starts an unlisted node as a
     /// follower, for example after it has renewed its key and kept its log. It would stay one when it is added as a
     /// learner, start an election as soon as the leader is silent, and then close its log because it is no voter.
     static void startAsLearnerUnlessVoter(RaftServer.Division division) {

@@ -1,7 +1,5 @@
 package dev.lockstep.consensus.ratis;
 
-import java.nio.file.Files;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.consensus.ConsensusStatus;
@@ -74,7 +72,7 @@ final class NewcomersIT {
         assertThat(change(next, Standing.LEARNER)).isCompleted();
     }
 
-        /// A node that has renewed its key keeps its log, whose member list does not have the new store.
+    /// A node that has renewed its key keeps its log, whose member list does not have the new store.
     @Test
     void newStoreWithAnOldLogStartsNoElectionWhileItIsALearner() throws IOException {
         Member learner = RatisCluster.newcomer(5);
