@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.model.Name;
+
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.index.Codec;
@@ -13,6 +15,7 @@ import dev.lockstep.model.Checksum;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -26,9 +29,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Distinguishes the outdated files on a disk that is older than the cluster from the edits that were made on it. A
-/// file is outdated if the journal shows that the cluster had the same one, and has changed it since the disk was
-/// current. If the journal is too short for that, the file counts as an edit of an unknown base, and becomes a
-/// conflict copy. Owned by the control loop.
+/// file is outdated if the journal shows that the cluster had the same one, and has changed it or moved a directory
+/// above it since the disk was current. If the journal is too short for that, the file counts as an edit of an unknown
+/// base, and becomes a conflict copy. Owned by the control loop.
 final class OutdatedFiles {
     private static final int LINES_AT_ONCE = 1000;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -41,9 +44,18 @@ final class OutdatedFiles {
     private final long untilIndex;
     /// Checksums of the files and directories that commits have changed since.
     private final SpillingSet<Long> superseded;
+        /// Checksums of the files that are below directories which commits have moved since.
+    private final SpillingSet<Long> carried;
+    /// The directories whose files are still to be added to [#carried].
+    private final SpillingSet<EntryId> unlisted;
+
+    private @Nullable ListedUpTo listing;
     /// Entries whose next local change is an ordinary one.
     private final SpillingSet<EntryId> judged;
     private long readIndex;
+
+        /// @param after the last name that was read; null for none
+    private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
     /// @param disks by device; not empty
     OutdatedFiles(SharedState shared, Map<Long, FolderAge.Older> disks) {
@@ -54,6 +66,8 @@ final class OutdatedFiles {
         this.disks = Map.copyOf(disks);
         this.untilIndex = shared.backlog().handledIndex();
         this.superseded = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
+                this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
+        this.unlisted = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.judged = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.readIndex = disks.values().stream()
                 .mapToLong(FolderAge.Older::logIndex)
@@ -61,7 +75,7 @@ final class OutdatedFiles {
                 .orElseThrow();
     }
 
-    /// Reads the next lines of the journal.
+    /// Reads the next lines of the journal, and then the next files of the moved directories.
     ///
     /// @return whether all are read
     boolean read() {
@@ -75,12 +89,36 @@ final class OutdatedFiles {
                 line.before()
                         .ifPresent(old -> superseded.add(
                                 checksum(line.from().orElse(line.path()), old.content(), old.attributes())));
-                line.from()
-                        .filter(_ -> line.entry().content().isDirectory())
-                        .ifPresent(from -> superseded.add(movedAway(from)));
+                                if (line.from().isPresent() && line.entry().content().isDirectory()) {
+                    superseded.add(movedAway(line.from().get()));
+                    unlisted.add(line.entry().id());
+                }
             }
         }
-        return !JournalLine.isFull(lines, LINES_AT_ONCE);
+        return !JournalLine.isFull(lines, LINES_AT_ONCE) && listMovedDirectories();
+    }
+
+    /// @return whether all are listed
+    private boolean listMovedDirectories() {
+        for (int read = 0; read < LINES_AT_ONCE && (listing != null || !unlisted.isEmpty()); read++) {
+            ListedUpTo next = listing != null
+                    ? listing
+                    : new ListedUpTo(unlisted.after(null, 1).getFirst(), null);
+            unlisted.remove(next.directory());
+            List<Entry> children = catalog.read(view -> view.children(next.directory(), next.after(), LINES_AT_ONCE));
+            for (Entry child : children) {
+                if (child.content().isDirectory()) {
+                    unlisted.add(child.id());
+                } else {
+                    carried.add(checksum(RelativePath.ROOT.child(child.name()), child.content(), child.attributes()));
+                }
+            }
+            read += children.size();
+            listing = children.size() < LINES_AT_ONCE
+                    ? null
+                    : new ListedUpTo(next.directory(), children.getLast().name());
+        }
+        return listing == null && unlisted.isEmpty();
     }
 
     /// A file is known by its name, because directories above it may have been moved. Its time counts in whole seconds,
@@ -131,11 +169,13 @@ final class OutdatedFiles {
     /// distinguishes them from files that the restore has taken.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
+                        RelativePath path = put.entryPath().path();
+            long checksum = checksum(path, put.content(), put.attributes());
             return disk(proposed.agreed().getFirst()) != null
                     && (put.entry().isEmpty() || hasNewerBase(proposed, put))
-                    && (superseded.contains(checksum(put.entryPath().path(), put.content(), put.attributes()))
-                            || (put.content().isDirectory()
-                                    && isInMovedDirectory(put.entryPath().path())));
+                    && (superseded.contains(checksum)
+                            || ((put.content().isDirectory() || carried.contains(checksum))
+                                    && isInMovedDirectory(path)));
         }
         boolean isDeletion = Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
         return proposed.agreed().stream()
@@ -155,8 +195,12 @@ final class OutdatedFiles {
         return entry == null ? Revision.NONE : entry.changed();
     }
 
+        /// If a directory above was moved away, the entry at the path is another one than the disk has had there.
     private boolean hasNewerBase(Step.ProposedChange proposed, Change.Put put) {
-        return isNewer(proposed.agreed().getFirst(), put.base());
+        IndexRecord record = proposed.agreed().getFirst();
+        return isNewer(record, put.base())
+                || (isRecordedBefore(record)
+                        && isInMovedDirectory(put.entryPath().path()));
     }
 
     /// Whether the index may have recorded a commit for the file that its disk lacks.
@@ -190,6 +234,8 @@ final class OutdatedFiles {
     /// Frees the space in the index.
     void close() {
         superseded.clear();
+                carried.clear();
+        unlisted.clear();
         judged.clear();
     }
 }

@@ -1,5 +1,8 @@
 package dev.lockstep.replica;
 
+import java.util.HashMap;
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.index.FolderIndex;
@@ -9,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,6 +166,44 @@ final class OlderDisksTest {
         assertThat(solo.folder.resolve("tree")).doesNotExist();
         assertThat(solo.folder.resolve("moved/tree/full")).isEmptyDirectory();
         assertThat(solo.logIndex()).isEqualTo(logIndex);
+    }
+
+        /// The files in a moved directory have no lines in the journal, and a restore gives them new inodes.
+    @Test
+    void filesOfDirectoriesThatWereMovedSinceNeitherReturnNorRevertOthers() throws Exception {
+        for (String path : List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
+            Files.createDirectories(solo.folder.resolve(path).getParent());
+            Files.writeString(solo.folder.resolve(path), "at " + path);
+        }
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        solo.stopInOrder();
+        copy(solo.folder, home.resolve("backup"));
+        solo.start();
+        solo.peerMoves("tree", "renamed");
+        solo.peerMoves("app", "previous");
+        solo.peerMoves("next", "app");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        Map<String, String> expected = new HashMap<>(solo.files());
+        for (String text : expected.values()) {
+            solo.contents().keepHistory(SoloFolder.file(text).digest(), Bytes.utf8(text));
+        }
+        restoreWhileStopped();
+        Files.writeString(solo.folder.resolve("tree/edited"), "edited here");
+        Files.writeString(solo.folder.resolve("app/style"), "edited on the old version");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        Entry copy = solo.conflictCopies().getFirst();
+        assertThat(copy.content()).isEqualTo(SoloFolder.file("edited on the old version"));
+        expected.putAll(Map.of("tree/edited", "edited here", "app/" + copy.name(), "edited on the old version"));
+        assertThat(solo.files()).isEqualTo(expected);
+        assertThat(solo.folder.resolve("tree/deep")).doesNotExist();
+        assertThat(solo.folder.resolve("next")).doesNotExist();
     }
 
     @Test
