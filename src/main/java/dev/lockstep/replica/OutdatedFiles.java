@@ -1,7 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.model.Name;
-
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.index.Codec;
@@ -44,7 +42,7 @@ final class OutdatedFiles {
     private final long untilIndex;
     /// Checksums of the files and directories that commits have changed since.
     private final SpillingSet<Long> superseded;
-        /// Checksums of the files that are below directories which commits have moved since.
+    /// Checksums of the files that are below directories which commits have moved since.
     private final SpillingSet<Long> carried;
     /// The directories whose files are still to be added to [#carried].
     private final SpillingSet<EntryId> unlisted;
@@ -54,7 +52,7 @@ final class OutdatedFiles {
     private final SpillingSet<EntryId> judged;
     private long readIndex;
 
-        /// @param after the last name that was read; null for none
+    /// @param after the last name that was read; null for none
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
     /// @param disks by device; not empty
@@ -66,7 +64,7 @@ final class OutdatedFiles {
         this.disks = Map.copyOf(disks);
         this.untilIndex = shared.backlog().handledIndex();
         this.superseded = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
-                this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
+        this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.unlisted = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.judged = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.readIndex = disks.values().stream()
@@ -89,7 +87,7 @@ final class OutdatedFiles {
                 line.before()
                         .ifPresent(old -> superseded.add(
                                 checksum(line.from().orElse(line.path()), old.content(), old.attributes())));
-                                if (line.from().isPresent() && line.entry().content().isDirectory()) {
+                if (line.from().isPresent() && line.entry().content().isDirectory()) {
                     superseded.add(movedAway(line.from().get()));
                     unlisted.add(line.entry().id());
                 }
@@ -169,7 +167,7 @@ final class OutdatedFiles {
     /// distinguishes them from files that the restore has taken.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
-                        RelativePath path = put.entryPath().path();
+            RelativePath path = put.entryPath().path();
             long checksum = checksum(path, put.content(), put.attributes());
             return disk(proposed.agreed().getFirst()) != null
                     && (put.entry().isEmpty() || hasNewerBase(proposed, put))
@@ -195,7 +193,7 @@ final class OutdatedFiles {
         return entry == null ? Revision.NONE : entry.changed();
     }
 
-        /// If a directory above was moved away, the entry at the path is another one than the disk has had there.
+    /// If a directory above was moved away, the entry at the path is another one than the disk has had there.
     private boolean hasNewerBase(Step.ProposedChange proposed, Change.Put put) {
         IndexRecord record = proposed.agreed().getFirst();
         return isNewer(record, put.base())
@@ -234,7 +232,7 @@ final class OutdatedFiles {
     /// Frees the space in the index.
     void close() {
         superseded.clear();
-                carried.clear();
+        carried.clear();
         unlisted.clear();
         judged.clear();
     }

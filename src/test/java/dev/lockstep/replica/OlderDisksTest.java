@@ -1,8 +1,5 @@
 package dev.lockstep.replica;
 
-import java.util.HashMap;
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.index.FolderIndex;
@@ -168,10 +165,11 @@ final class OlderDisksTest {
         assertThat(solo.logIndex()).isEqualTo(logIndex);
     }
 
-        /// The files in a moved directory have no lines in the journal, and a restore gives them new inodes.
+    /// The files in a moved directory have no lines in the journal, and a restore gives them new inodes.
     @Test
     void filesOfDirectoriesThatWereMovedSinceNeitherReturnNorRevertOthers() throws Exception {
-        for (String path : List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
+        for (String path :
+                List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
             Files.writeString(solo.folder.resolve(path), "at " + path);
         }

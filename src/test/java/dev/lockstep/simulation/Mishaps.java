@@ -101,7 +101,11 @@ final class Mishaps {
     }
 
     private void restore(int machine, long atNanos) {
-        add(atNanos, new Happening.RestoresImage(machine, random.nextBoolean()));
+        boolean isFolderOnly = random.nextBoolean();
+        boolean isCopied = isFolderOnly && script.setting().seed() % 4 >= 2;
+        add(
+                atNanos,
+                isCopied ? new Happening.RestoresBackup(machine) : new Happening.RestoresImage(machine, isFolderOnly));
         if (random.nextBoolean()) {
             stepClock(machine, atNanos);
         }

@@ -37,7 +37,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
             case Happening.PowerLost _,
                     Happening.DiskFails _,
                     Happening.PowerLostEverywhere _,
-                    Happening.RestoresImage _ -> false;
+                    Happening.RestoresImage _,
+                    Happening.RestoresBackup _ -> false;
             default -> true;
         });
     }
@@ -126,6 +127,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///
         /// @param isFolderOnly whether the state directory is on another disk, which stays as it is
         record RestoresImage(int machine, boolean isFolderOnly) implements Happening {}
+
+        /// Like [RestoresImage] for the folder alone, but its files are copied back and so get new inodes.
+        record RestoresBackup(int machine) implements Happening {}
 
         /// The node cannot write beyond a size in any file, for another reason than free space.
         ///

@@ -50,7 +50,7 @@ final class SimulatedDisk {
     static final class Inode {
         final long number;
         final Kind kind;
-        final long birthNanos;
+        long birthNanos;
         final boolean isMadeByUser;
         long mtimeNanos;
         long ctimeNanos;

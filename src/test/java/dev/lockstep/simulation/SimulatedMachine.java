@@ -278,6 +278,19 @@ final class SimulatedMachine implements InstantSource {
         simulation.ledger().restored(before);
     }
 
+    /// See [Script.Happening.RestoresBackup]. A node identifies an inode by its number and its birth time.
+    void restoreBackup() {
+        if (image != null) {
+            restoreImage(true);
+            // The copy takes time, and the node is down meanwhile.
+            wallOffsetNanos += BOOT_TAKES_NANOS;
+            Oracle.eachFile(folder(), RelativePath.ROOT, (_, inode) -> {
+                inode.birthNanos = disk.nowNanos();
+                inode.ctimeNanos = inode.birthNanos;
+            });
+        }
+    }
+
     /// A run of the node begins.
     ///
     /// @return how the last one ended

@@ -203,8 +203,9 @@ final class Simulation {
         if (script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Order)) {
             operators = new Operators(this, script);
         }
-        hasRestores =
-                script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.RestoresImage);
+        hasRestores = script.lines().stream()
+                .anyMatch(line -> line.happening() instanceof Script.Happening.RestoresImage
+                        || line.happening() instanceof Script.Happening.RestoresBackup);
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
@@ -326,6 +327,8 @@ final class Simulation {
             case Script.Happening.TakesImage(int machine) -> machine(machine).takeImage();
             case Script.Happening.RestoresImage(int machine, boolean isFolderOnly) ->
                 machine(machine).restoreImage(isFolderOnly);
+            case Script.Happening.RestoresBackup(int machine) ->
+                machine(machine).restoreBackup();
             case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
                 machine(machine).room().limitFiles(fileBytesMax);
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
