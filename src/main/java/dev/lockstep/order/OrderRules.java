@@ -46,6 +46,9 @@ public final class OrderRules {
 
     // A bulk copy asks about each file many times, so these methods avoid lambdas, which allocate.
     private static Optional<Hold> byOrder(PendingChange<?> change, Predecessors earlier, long nowNanos) {
+        if (earlier.isEmpty() && !change.span().isAfterUnlisted()) {
+            return Optional.empty();
+        }
         Optional<Hold> hold = inOrderedDirectory(change, earlier, nowNanos);
         return hold.isPresent() ? hold : inEveryDirectory(change, earlier, nowNanos);
     }

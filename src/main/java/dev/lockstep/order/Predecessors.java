@@ -125,6 +125,10 @@ public final class Predecessors {
 
     // --- questions ---
 
+    boolean isEmpty() {
+        return origins.isEmpty() && orderedDirectories.isEmpty();
+    }
+
     Optional<Obstacle> inOrderedDirectory(RelativePath directory) {
         return Optional.ofNullable(orderedDirectories.get(directory));
     }
