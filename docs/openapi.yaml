@@ -431,6 +431,50 @@ paths:
         '507': {$ref: '#/components/responses/Error', description: A server has no room}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/usage/{path}:
+    get:
+      operationId: usage
+      tags: [History]
+      summary: Report the size of each entry and of its old versions
+      x-role: read
+      x-guests: refused
+      parameters:
+        - $ref: '#/components/parameters/path'
+        - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: At most so many}
+        - $ref: '#/components/parameters/consistency'
+      responses:
+        '200':
+          description: The largest entries first
+          content: {application/json: {schema: {$ref: '#/components/schemas/Usage'}}}
+        '404': {$ref: '#/components/responses/Error', description: No file is known to have been at the path}
+        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/erase/{path}:
+    post:
+      operationId: erase
+      tags: [History]
+      summary: Remove old versions permanently from all members
+      description: >-
+        Answers with the plan, and changes nothing, unless `plan` is false. Then it answers once the order is committed.
+        The erasure is complete when `history.erasing` in the status is empty.
+      x-role: admin
+      x-guests: refused
+      x-needs: writer
+      parameters:
+        - $ref: '#/components/parameters/path'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Erase'}}}
+      responses:
+        '200':
+          description: 'The plan; or only `index`'
+          content: {application/json: {schema: {$ref: '#/components/schemas/Erasure'}}}
+        '404': {$ref: '#/components/responses/Error', description: No file is known to have been at the path}
+        '409': {$ref: '#/components/responses/Error', description: 'A member runs a version that cannot erase, or another erasure is running'}
+        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/conflicts:
     get:
       operationId: conflicts
@@ -1223,9 +1267,9 @@ components:
     Kind:
       description: >-
         `conflict` is a new conflict copy. `forgotten` became ignored, and its files stay. `dropped` and `undone` are
-        versions that lost; only the journal has them.
+        versions that lost, and `erased` is an erasure, with an empty path; only the journal has these three.
       type: string
-      enum: [created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone]
+      enum: [created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone, erased]
     Error:
       type: object
       properties:
@@ -1278,7 +1322,67 @@ components:
         index: {type: integer}
         entries: {type: array, items: {$ref: '#/components/schemas/ListedEntry'}, description: In the order of their names}
         deleted: {type: array, items: {type: string}, description: Paths that can be restored}
+        deletedFiles: {type: array, items: {$ref: '#/components/schemas/DeletedFile'}, description: The same paths with their details}
         isWhole: {type: boolean, description: False if there are more}
+    DeletedFile:
+      type: object
+      properties:
+        path: {type: string}
+        size: {type: integer, description: Of its last version}
+        time: {type: [string, 'null'], format: date-time, description: Of the deletion}
+        node: {type: string}
+    Usage:
+      type: object
+      properties:
+        path: {type: string}
+        index: {type: integer}
+        total: {$ref: '#/components/schemas/EntryUsage'}
+        entries: {type: array, items: {$ref: '#/components/schemas/EntryUsage'}}
+        isWhole: {type: boolean, description: False if smaller entries were omitted}
+    EntryUsage:
+      type: object
+      properties:
+        name: {type: string}
+        type: {type: string, enum: [file, symlink, directory]}
+        isDeleted: {type: boolean}
+        files: {type: integer}
+        bytes: {type: integer, description: The size of the current files}
+        versions: {type: integer}
+        historyBytes: {type: integer, description: The size of the old versions that a server still keeps}
+    Erase:
+      type: object
+      properties:
+        olderThan: {type: [string, integer], description: Only versions that were replaced or deleted up to this log index or time}
+        plan: {type: boolean, default: true}
+        now: {type: integer, description: 'From the plan. Required if `plan` is false'}
+    Erasure:
+      type: object
+      properties:
+        now: {type: integer, description: The log index of the plan}
+        until: {type: integer, description: '`olderThan` as a log index'}
+        files: {type: integer}
+        versions: {type: integer}
+        bytes: {type: integer}
+        some: {type: array, items: {type: string}, description: The first 10 paths}
+        current: {type: integer, description: 'The number of current files, which stay'}
+        shared: {type: array, items: {type: string}, description: The first 100 paths that have one of the contents and keep it}
+        hasMoreShared: {type: boolean}
+        index: {type: integer, description: The log index of the order}
+    ClusterHistory:
+      description: Times are milliseconds since 1970, or 0 if no server has reported them.
+      type: object
+      properties:
+        completeSince: {type: integer, description: No server has pruned a version that was current after this time}
+        deletedSince: {type: integer, description: The same for the last versions of deleted and overwritten files}
+        warnings: {type: array, items: {type: string}, description: About early pruning and unfinished erasures}
+    NodeHistory:
+      description: Times are milliseconds since 1970.
+      type: object
+      properties:
+        completeSince: {type: integer, description: This node has pruned no version that was current after this time}
+        deletedSince: {type: integer, description: The same for the last versions of deleted and overwritten files}
+        prunedEarlyBy: {type: [string, 'null'], enum: [history-bytes, history-count, disk, records, null], description: The limit that has pruned such a version before `history-age`}
+        erasing: {type: array, items: {type: string}, description: The members that have not finished an erasure}
     ListedEntry:
       type: object
       properties:
@@ -1357,6 +1461,7 @@ components:
         node: {type: string}
         path: {type: string, description: A directory ends in a slash}
         files: {type: integer}
+        bytes: {type: integer, description: The size of the files}
         names: {type: array, items: {type: string}, description: 'Of the files, if their directory still exists'}
     Moment:
       description: 'A log index, an RFC 3339 time, or `deletion`, which brings back only the files of a deleted directory'
@@ -1565,6 +1670,7 @@ components:
         tooFewHolders: {type: integer, description: Versions that less than a majority of the servers holds}
         committed: {type: integer, description: The highest commit index of any member}
         verdict: {$ref: '#/components/schemas/Verdict'}
+        history: {$ref: '#/components/schemas/ClusterHistory'}
         transfers: {type: array, items: {$ref: '#/components/schemas/Transfer'}, description: At most 5 files that have more than 8 MiB or have taken a second}
         offeredPlaces: {type: array, items: {$ref: '#/components/schemas/OfferedPlace'}, x-hidden-from-guests: true, description: Places that other members have and this one lacks}
         nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}
@@ -1702,6 +1808,7 @@ components:
         diskBytes: {type: integer, description: '-1 if unknown'}
         freeBytes: {type: integer, description: '-1 if unknown'}
         historyBytes: {type: integer}
+        history: {$ref: '#/components/schemas/NodeHistory'}
         holders: {$ref: '#/components/schemas/Holders'}
         undone: {$ref: '#/components/schemas/Undone'}
         pid: {type: integer}

@@ -166,6 +166,15 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepUndoneLarge", alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{instance="west2"}', value: 1}]
+  - name: a history that is pruned before its age
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_history_pruned_early{instance="west1",limit="none"}', values: '0x9'}
+      - {series: 'lockstep_history_pruned_early{instance="west2",limit="disk"}', values: '1x9'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepHistoryPrunedEarly", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{instance="west2"}', value: 1}]
   - name: new conflict copies, and old ones
     interval: 1m
     input_series:

@@ -120,6 +120,12 @@ groups:
         annotations:
           summary: The copies of undone files on {{ $labels.instance }} take more than 1 GiB, or are more than 100,000.
           description: Delete those that nobody needs, or set undone-age (docs/readers.md).
+      - alert: LockstepHistoryPrunedEarly
+        expr: lockstep_folder_history_pruned_early == 1 or on (instance) lockstep_history_pruned_early == 1
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} has pruned the last versions of files before history-age (limit: {{ $labels.limit }})."
+          description: Raise the limit or add disk space. `lockstep status` says how far back the history reaches (docs/history.md).
       - alert: LockstepNewConflicts
         expr: lockstep_folder_conflict_copies - min_over_time(lockstep_folder_conflict_copies[15m]) > 0 or on (instance) lockstep_conflict_copies - min_over_time(lockstep_conflict_copies[15m]) > 0
         labels: {severity: info}

@@ -43,10 +43,11 @@ if (!process.env.BASE) {
     for (const state of STATES) {
         await test(`the overview tells "${state}"`, async () => {
             node.state = state;
-            const { verdict } = node.cluster();
+            const { verdict, history } = node.cluster();
             await look('overview', `state-${state}`, async page => {
                 await page.getByRole('heading', { name: verdict.title }).waitFor();
                 assert.equal((await page.title()).startsWith('(!)'), ['later', 'now'].includes(verdict.tone));
+                for (const warning of history.warnings) await page.getByText(warning).waitFor();
             });
         });
     }

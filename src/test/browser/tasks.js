@@ -228,6 +228,8 @@ async function returning() {
             (await buttons.allTextContents()).map(text => text.trim()),
             ['Bring back 1\u202f204', 'Bring back 9', 'Bring back', 'Bring back 3'],
         );
+        await page.getByText(/3 files, 750\skB, deleted /i).waitFor();
+        await page.getByText('A complete rewind reaches back to').waitFor();
         await buttons.nth(1).click();
         await said(page).getByText('9 files are back.').waitFor();
         await undo(page, 'Undone.');

@@ -23,6 +23,7 @@ const VERBS = {
     forgotten: 'stopped replicating',
     dropped: 'was second to generate',
     undone: 'undid a change to',
+    erased: 'erased old versions',
 };
 const KINDS = { created: 'Added', edited: 'Edited', moved: 'Moved', deleted: 'Deleted', conflict: 'Conflicts', attributes: 'Rights and times' };
 
@@ -84,7 +85,7 @@ function area({ path, type }) {
 
 const belongTogether = (one, other) =>
     ['what', 'node', 'who'].every(field => one[field] === other[field]) &&
-    !['moved', 'conflict'].includes(one.what) &&
+    !['moved', 'conflict', 'erased'].includes(one.what) &&
     Math.abs(Date.parse(one.time) - Date.parse(other.time)) < TOGETHER_MILLIS &&
     area(one) === area(other);
 
@@ -159,6 +160,7 @@ function common(all) {
 
 function subject(group) {
     const { lines: all, tops: first, oldest } = group;
+    if (oldest.what === 'erased') return nothing;
     if (all.length === 1)
         return html`${pathLink(oldest)}${oldest.from ? html` <span class="soft">from ${name(oldest.from)}</span>` : nothing}`;
     const key = `${oldest.index} ${oldest.path}`;
@@ -175,7 +177,7 @@ function subject(group) {
 }
 
 const undoButton = group =>
-    ['forgotten', 'dropped', 'undone'].includes(group.newest.what)
+    ['forgotten', 'dropped', 'undone', 'erased'].includes(group.newest.what)
         ? nothing
         : ifWriting(html`<button aria-label="Undo: ${VERBS[group.newest.what]} ${group.tops[0].path}${group.tops.length > 1 ? ' and more' : ''}" ?disabled=${!hasMajority()} @click=${() => undo(group)}>Undo</button>`);
 

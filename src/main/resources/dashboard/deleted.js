@@ -1,6 +1,6 @@
 // Deleted files, one line for each deletion.
 import { html, nothing } from './lit-html.js';
-import { count, link, many, moment, nameOf, versionsLink } from './format.js';
+import { count, link, many, moment, nameOf, size, versionsLink } from './format.js';
 import { icon, ifWriting, name } from './parts.js';
 import { attempt, say } from './dialog.js';
 import { Refused } from './api.js';
@@ -85,13 +85,13 @@ function label({ path, names, files }, directory) {
 }
 
 const line = directory => deletion => {
-    const { path, files, node, time, index } = deletion;
+    const { path, files, bytes, node, time, index } = deletion;
     const isLarge = deletion.names.length && deletion.names.length < files;
     const to = path.endsWith('/') || !path ? link(`history@${index - 1}`, path) : versionsLink(path);
     return html`<li>
         ${icon(path.endsWith('/') ? 'files' : 'file')}<a class="filename" data-row href=${to}
             >${label(deletion, directory)}<small
-                >${files > 1 ? `${many(files, 'file')}, ` : ''}deleted ${moment(time)} by ${node}</small
+                >${files > 1 ? `${many(files, 'file')}, ` : ''}${size(bytes)}, deleted ${moment(time)} by ${node}</small
             ></a
         >${
             isLarge

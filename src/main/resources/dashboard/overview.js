@@ -1,6 +1,6 @@
 // Is all well? If not, what is to be done?
 import { html, nothing } from './lit-html.js';
-import { clock, count, date, directoryOf, isToday, link, many, size } from './format.js';
+import { clock, count, date, directoryOf, isToday, link, many, moment, size } from './format.js';
 import { command, icon, ifAdministrator, ifWriting, name } from './parts.js';
 import { attempt, confirm, say } from './dialog.js';
 import { post } from './api.js';
@@ -248,6 +248,7 @@ function figures() {
         ['Files and directories', count(cluster.entries)],
         ['Size', size(cluster.bytes)],
         ['Old versions', size(Math.max(...cluster.nodes.map(node => node.historyBytes ?? 0))), 'at most, on each node'],
+        cluster.history.completeSince && ['Complete rewind', moment(cluster.history.completeSince), 'reaches back to'],
         fullest && ['Least room', size(fullest.freeBytes), `free on ${fullest.node}`],
         [
             'Changes in the last minute',
@@ -267,6 +268,7 @@ function figures() {
                     </div>`,
             )}
         </dl>
+        ${cluster.history.warnings.map(text => html`<p class="history-warning">${text}</p>`)}
     </section>`;
 }
 

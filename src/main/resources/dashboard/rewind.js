@@ -321,11 +321,25 @@ const chooseRange = event => readLine(Number(event.target.value), false);
 
 const called = () => (directory ? name(directory.slice(0, -1)) : 'The folder');
 
+const inSentence = time => `${day(time).replace(/^(To|Yes)/, first => first.toLowerCase())}, ${minute(time)}`;
+
 function heading() {
     const time = chosenTime();
     if (!at && !moving) return 'What do you want back?';
     return html`${called()} as it was
-        <u>${time ? `${day(time).replace(/^(To|Yes)/, first => first.toLowerCase())}, ${minute(time)}` : 'then'}</u>`;
+        <u>${time ? inSentence(time) : 'then'}</u>`;
+}
+
+/** Says how far back the history reaches, and which limit has shortened it. */
+function reach() {
+    const { completeSince, deletedSince, warnings } = state.cluster?.history ?? {};
+    if (!completeSince) return nothing;
+    const [complete, restorable] = [completeSince, deletedSince].map(inSentence);
+    return html`<p class="soft reach">
+            A complete rewind reaches back to ${complete}.
+            ${restorable === complete ? '' : `Deleted and overwritten files can be restored back to ${restorable}.`}
+        </p>
+        ${warnings.map(text => html`<p class="history-warning">${text}</p>`)}`;
 }
 
 export const view = () =>
@@ -344,6 +358,7 @@ export const view = () =>
             >
         </header>
         <h1>${heading()}</h1>
+        ${reach()}
         ${state.me && !mayChange() ? html`<p class="soft">Single files have their versions below. Returning a whole directory to an earlier moment is for those who may change all files${state.me.readOnly ? ', on another node' : ''}.</p>` : nothing}
         ${line && mayChange() ? html`${timeline(line, chosenTime(), onMove)}${jumps()}` : nothing} ${made ? result() : nothing}
         ${at && mayChange() ? changes() : lately()}

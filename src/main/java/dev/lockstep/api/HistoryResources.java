@@ -5,11 +5,13 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Node;
 import dev.lockstep.query.Archives;
 import dev.lockstep.query.Changes;
+import dev.lockstep.query.DiskUsage;
 import dev.lockstep.query.FileRevision;
 import dev.lockstep.query.FolderHistory;
 import dev.lockstep.query.Listing;
 import dev.lockstep.query.PathHistory;
 import dev.lockstep.query.ReadResult;
+import dev.lockstep.query.UsageReport;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
@@ -24,11 +26,13 @@ final class HistoryResources {
     private final FolderHistory history;
     private final Archives archives;
     private final Changes changes;
+    private final DiskUsage usage;
 
     HistoryResources(Node node) {
         this.history = node.queries().history();
         this.archives = node.queries().archives();
         this.changes = node.queries().changes();
+        this.usage = node.queries().usage();
     }
 
     private static boolean isLocal(ApiCall call) {
@@ -46,7 +50,7 @@ final class HistoryResources {
     }
 
     /// Sends the response for every result except a found one, which is returned.
-    private static <T> ReadResult.@Nullable Found<T> found(ReadResult<T> looked, ApiCall call) throws IOException {
+    static <T> ReadResult.@Nullable Found<T> found(ReadResult<T> looked, ApiCall call) throws IOException {
         switch (looked) {
             case ReadResult.Found<T> found -> {
                 call.response().setHeader(ApiCall.INDEX, Long.toString(found.index()));
@@ -108,10 +112,25 @@ final class HistoryResources {
     }
 
     private static Listing shown(Listing all, Clearance sender) {
-        List<String> deleted = all.deleted().stream()
-                .filter(path -> !sender.isGuest() || sender.maySee(PathParameter.shown(path), true))
+        List<Listing.DeletedFile> deleted = all.deletedFiles().stream()
+                .filter(file -> !sender.isGuest() || sender.maySee(PathParameter.shown(file.path()), true))
                 .toList();
-        return new Listing(all.path(), all.index(), all.entries(), deleted, all.isWhole());
+        return new Listing(
+                all.path(),
+                all.index(),
+                all.entries(),
+                deleted.stream().map(Listing.DeletedFile::path).toList(),
+                deleted,
+                all.isWhole());
+    }
+
+    void usage(ApiCall call) throws IOException, InterruptedException {
+        int limit = (int) call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX);
+        call.load().awaitTurn();
+        ReadResult.Found<UsageReport> found = found(usage.of(call.path(), limit, isLocal(call)), call);
+        if (found != null) {
+            call.json(found.value());
+        }
     }
 
     private static Name name(String shown) {

@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Answers requests for past changes, newest first.
@@ -36,12 +38,38 @@ final class JournalResources {
         long before = logIndex(call, "before", Long.MAX_VALUE);
         int limit = (int) call.number("limit", LIMIT, 1, ChangeResources.LIMIT_MAX);
         Changes.Answer.Told found = changes.latest(after, before, limit, filter(call));
+        List<JournalLine> lines =
+                found.changes().stream().map(Changes.AgreedChange::line).toList();
+        // The next page begins before the oldest line of this one.
+        long pageAfter = JournalLine.isFull(lines, limit) ? lines.getFirst().logIndex() : after;
         call.json(new Responses.JournalPage(
                 found.index(),
-                changes.known().first(),
-                ChangeResources.shown(call, found.changes()).reversed().stream()
-                        .map(Responses.ChangeLine::ofJournal)
+                changes.firstInJournal(),
+                Stream.concat(
+                                ChangeResources.shown(call, found.changes()).reversed().stream()
+                                        .map(Responses.ChangeLine::ofJournal),
+                                erasures(call, pageAfter, before))
+                        .sorted(Comparator.comparingLong(Responses.ChangeLine::index)
+                                .reversed())
                         .toList()));
+    }
+
+    /// Erasures have no path, so they are only in the journal of the whole folder.
+    private Stream<Responses.ChangeLine> erasures(ApiCall call, long after, long before) {
+        if (!call.path().isRoot() || !call.parameters("only").isEmpty()) {
+            return Stream.empty();
+        }
+        return changes.erasures(after, before).entrySet().stream()
+                .map(one -> Responses.ChangeLine.of(one.getKey(), one.getValue()))
+                .filter(line -> matches(call, "what", line.what())
+                        && matches(call, "node", line.node())
+                        && matches(call, "who", line.who()));
+    }
+
+    private static boolean matches(ApiCall call, String parameter, @Nullable String value) {
+        return call.parameter(parameter)
+                .map(wanted -> wanted.equalsIgnoreCase(value))
+                .orElse(true);
     }
 
     private record Shown(
@@ -59,7 +87,7 @@ final class JournalResources {
         call.json(new Shown(
                 from.toString(),
                 to.toString(),
-                changes.known().first(),
+                changes.firstInJournal(),
                 timeline.parts(),
                 timeline.deletions().stream().map(JournalResources::shown).toList()));
     }
@@ -92,6 +120,9 @@ final class JournalResources {
     }
 
     private static BiPredicate<Catalog.View, JournalLine> filter(ApiCall call) {
+        if (Responses.ChangeLine.ERASED.equals(call.request().getParameter("what"))) {
+            return (_, _) -> false;
+        }
         ChangeFilter paths = new ChangeFilter(call.path(), call.parameters("only"));
         @Nullable String node = call.request().getParameter("node");
         NodeId wanted = node == null ? null : NodeId.typed(node);
@@ -116,6 +147,6 @@ final class JournalResources {
                                 Arrays.stream(JournalLine.What.values())
                                         .map(ChangeResources::name)
                                         .toList())
-                        + ", not '" + given.toLowerCase(Locale.ROOT) + "'"));
+                        + ", " + Responses.ChangeLine.ERASED + ", not '" + given.toLowerCase(Locale.ROOT) + "'"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.api;
 
 import dev.lockstep.cluster.Members;
+import dev.lockstep.node.HistoryStatus;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.node.StageTime;
 import dev.lockstep.node.UndoneStatus;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// Formats a status as Prometheus text. Labels never contain the paths of files.
@@ -78,6 +80,7 @@ final class MetricsText {
         List<Figure> all = new ArrayList<>(log(status));
         all.addAll(folder(status));
         all.addAll(undone(status.undone()));
+        all.addAll(history(status.history(), status.historyBytes()));
         all.addAll(lag(status));
         return all;
     }
@@ -136,6 +139,29 @@ final class MetricsText {
                 gauge("lockstep_watched_directories", "Directories with a watch", status.watchedDirectories()),
                 gauge("lockstep_disk_bytes", "Size of the folder's file system", status.diskBytes()),
                 gauge("lockstep_free_bytes", "Bytes free on the folder's file system", status.freeBytes()));
+    }
+
+    private static List<Figure> history(HistoryStatus history, long bytes) {
+        long nowMillis = System.currentTimeMillis();
+        return List.of(
+                gauge("lockstep_history_bytes", "Disk usage of the old versions on this node", bytes),
+                gauge(
+                        "lockstep_history_complete_seconds",
+                        "How far back a complete rewind reaches",
+                        Duration.ofMillis(nowMillis - history.completeSince())),
+                gauge(
+                        "lockstep_history_deleted_seconds",
+                        "How far back the last versions of deleted and overwritten files are kept",
+                        Duration.ofMillis(nowMillis - history.deletedSince())),
+                new Figure(
+                        "lockstep_history_pruned_early",
+                        "1 if a limit has pruned the last version of a file before history-age",
+                        Labels.of("limit", Objects.requireNonNullElse(history.prunedEarlyBy(), "none")),
+                        history.prunedEarlyBy() == null ? 0 : 1),
+                gauge(
+                        "lockstep_erasing_members",
+                        "Members that have not finished an erasure",
+                        history.erasing().size()));
     }
 
     private static List<Figure> undone(UndoneStatus undone) {

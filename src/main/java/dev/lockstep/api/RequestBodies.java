@@ -35,6 +35,14 @@ public final class RequestBodies {
             @Nullable Boolean plan,
             @Nullable Long now) {}
 
+    /// @param olderThan a log index or a time; null for all old versions
+    /// @param plan      false to erase
+    /// @param now       of the plan that somebody has agreed to
+    public record Erase(
+            @Nullable String olderThan,
+            @Nullable Boolean plan,
+            @Nullable Long now) {}
+
     /// @param fileRevision null if the file does not exist
     public record Decide(
             String copy, String copyRevision, @Nullable String fileRevision, String keep) {}

@@ -1,13 +1,16 @@
 package dev.lockstep.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.lockstep.catalog.Erasure;
 import dev.lockstep.cluster.LineTrial;
 import dev.lockstep.edit.Conflict;
+import dev.lockstep.model.Revision;
 import dev.lockstep.node.EditTrace;
 import dev.lockstep.node.PathReport;
 import dev.lockstep.node.StateUse;
 import dev.lockstep.query.NameSearch;
 import dev.lockstep.verify.PathProblem;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,9 @@ public final class Responses {
     /// @param index the log index at which it was read
     public record Hits(long index, List<NameSearch.Found> found) {}
 
+    /// @param index the log index of the order
+    public record ErasureOrder(long index) {}
+
     public record Restoration(String path, String revision, String restored) {}
 
     /// @param index the last log index
@@ -112,6 +118,26 @@ public final class Responses {
             @Nullable String who,
             @Nullable String time,
             @Nullable Boolean placed) {
+        static final String ERASED = "erased";
+
+        /// The line of the journal for an erasure. It concerns the whole folder, because its path is not recorded.
+        static ChangeLine of(long logIndex, Erasure erasure) {
+            return new ChangeLine(
+                    logIndex,
+                    ERASED,
+                    "",
+                    null,
+                    "directory",
+                    null,
+                    null,
+                    "0000",
+                    new Revision(logIndex, 0).toString(),
+                    erasure.by().node().value(),
+                    erasure.person().isEmpty() ? null : erasure.person(),
+                    Instant.ofEpochMilli(erasure.by().clockMillis()).toString(),
+                    null);
+        }
+
         ChangeLine ofJournal() {
             return new ChangeLine(index, what, path, from, type, size, digest, mode, revision, node, who, time, null);
         }

@@ -50,8 +50,7 @@ final class RewindResources {
                     isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,
                     isDeletion
                             ? "no directory is known to have been deleted at " + path
-                            : "changes are only known from log index "
-                                    + changes.known().first() + " on");
+                            : "changes are only known from log index " + changes.firstInJournal() + " on");
             return;
         }
         Rewinder.Wish wish = new Rewinder.Wish(

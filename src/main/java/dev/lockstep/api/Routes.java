@@ -31,7 +31,8 @@ final class Routes {
     // The fields of the answers, in the syntax of Fields.
     private static final String WRITTEN = "path revision restored";
     private static final String LISTING = """
-            path index deleted isWhole entries{name type size files revision mode modified node isConflictCopy}""";
+            path index deleted deletedFiles{path size time node} isWhole
+            entries{name type size files revision mode modified node isConflictCopy}""";
     private static final String ENTRY = "path type size digest target mode modified owner group revision";
     private static final String HISTORY = """
             path index current unreached
@@ -39,7 +40,7 @@ final class Routes {
     private static final String CHANGES = """
             index first error changes{index what path from type size digest mode revision node who time placed}""";
     private static final String FOUND = "index found{path type size time isDeleted node}";
-    private static final String DELETIONS = "index deletions{index time node path files names}";
+    private static final String DELETIONS = "index deletions{index time node path files bytes names}";
     private static final String CONFLICTS = """
             conflicts{copy copyRevision copyNode copyTime copyBytes file fileRevision fileNode fileTime fileBytes}""";
     private static final String IGNORED =
@@ -54,9 +55,11 @@ final class Routes {
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
+            history{completeSince deletedSince prunedEarlyBy erasing}
             builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """
             node version commit now folder entries bytes conflicts tooFewHolders committed
+            history{completeSince deletedSince warnings}
             transfers{bytes from to{node bytes bytesPerSecond secondsLeft}}
             verdict{kind tone node since title when text steps{text command page} warning done total also}
             nodes{node address role votes witness reader halted tone why note answers heard version commit started
@@ -84,6 +87,7 @@ final class Routes {
         add("GET", "/v1/uploads/", READ, NOTHING, allowed("received"), writes::uploaded);
         add("DELETE", "/v1/uploads/", WRITE, WRITER, ALLOWED, writes::cancel);
         add("GET", "/v1/list/", READ, NOTHING, asOnDisk(Wish.LIST, LISTING), reads::list);
+        add("GET", "/v1/usage/", READ, NOTHING, REFUSED, reads::usage);
         add("GET", "/v1/archive/", READ, NOTHING, asOnDisk(Wish.LIST, ""), reads::archive);
         add("GET", "/v1/history/", READ, NOTHING, asOnDisk(Wish.READ, HISTORY), reads::log);
         add("POST", "/v1/restore/", WRITE, WRITER, asOnDisk(Wish.RESTORE, WRITTEN), writes::restore);
@@ -107,6 +111,7 @@ final class Routes {
         add("GET", "/v1/search", READ, NOTHING, asOnDisk(Wish.LIST, FOUND), search::search);
         add("GET", "/v1/deleted/", READ, NOTHING, asOnDisk(Wish.LIST, DELETIONS), search::deleted);
         add("POST", "/v1/rewind/", WRITE, WRITER, REFUSED, new RewindResources(node, overview)::rewind);
+        add("POST", "/v1/erase/", ADMIN, WRITER, REFUSED, new EraseResources(node)::erase);
     }
 
     private void state(StateResources state) {

@@ -5,6 +5,7 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.node.Node;
 import dev.lockstep.query.Deletions;
 import dev.lockstep.query.NameSearch;
+import dev.lockstep.query.ReadResult;
 import java.io.IOException;
 import java.util.List;
 
@@ -43,7 +44,8 @@ final class SearchResources {
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
         Clearance sender = call.clearance();
         call.load().awaitTurn();
-        call.json(node.<Deleted>read(view -> new Deleted(
-                view.appliedIndex(), Deletions.of(view, directory, limit, path -> sender.maySee(path, true)))));
+        ReadResult.Found<List<Deletions.Deletion>> found =
+                node.queries().history().deletions(directory, limit, path -> sender.maySee(path, true));
+        call.json(new Deleted(found.index(), found.value()));
     }
 }

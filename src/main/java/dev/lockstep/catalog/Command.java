@@ -7,6 +7,9 @@ import dev.lockstep.model.StoreId;
 
 /// A command in the log. [CommandCodec] encodes it.
 public sealed interface Command {
+    /// Changes the history, and no entry.
+    record ChangeHistory(HistoryCommand command) implements Command {}
+
     /// A node proposes changes.
     record Propose(Proposal proposal) implements Command {}
 

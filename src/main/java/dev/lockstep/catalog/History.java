@@ -7,8 +7,10 @@ import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the changes of one commit to the history, and removes records beyond the limits. Only for the applying
@@ -20,14 +22,14 @@ final class History {
     private final Overlay records;
     private final Summary before;
     private final HistoryLimits limits;
-    private final Oldest oldest;
+    private final HistoryBounds bounds;
     private long count;
 
-    History(OrderedStore.Records stored, HistoryLimits limits, Oldest oldest, Summary before) {
+    History(OrderedStore.Records stored, HistoryBounds bounds, Summary before) {
         this.records = new Overlay(stored);
         this.before = before;
-        this.limits = limits;
-        this.oldest = oldest;
+        this.limits = bounds.limits();
+        this.bounds = bounds;
         this.count = before.history();
     }
 
@@ -49,6 +51,38 @@ final class History {
         boundTotal();
         records.writeTo(batch);
         return count;
+    }
+
+    /// Removes the records of entries that were superseded up to a log index.
+    ///
+    /// @param erased receives each of them
+    /// @return the new number of superseded records
+    long erase(Map<EntryId, Long> untilIndexes, Consumer<HistoryRecord> erased, OrderedStore.Batch batch) {
+        untilIndexes.forEach((id, untilIndex) -> erase(id, untilIndex, erased));
+        records.writeTo(batch);
+        return count;
+    }
+
+    private void erase(EntryId id, long untilIndex, Consumer<HistoryRecord> erased) {
+        List<HistoryRecord> all = new ArrayList<>();
+        new HistoryReader(records).addSuperseded(id, all);
+        for (HistoryRecord record : all) {
+            Bytes key = Keys.history(id, record.revision());
+            if (record.superseded().orElseThrow().by().logIndex() <= untilIndex) {
+                forget(key, required(records.get(key)));
+                erased.accept(record);
+            } else if (record.revision().logIndex() <= untilIndex) {
+                records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
+            }
+            if (record.what() == HistoryRecord.What.RELEASED) {
+                // Without this key, a node that has yet to learn of the release would delete its file.
+                records.put(Keys.released(id), Bytes.EMPTY);
+            }
+        }
+        Bytes latest = records.get(Keys.latest(id));
+        if (latest != null && HistoryCodec.latest(latest).revision().logIndex() <= untilIndex) {
+            records.put(Keys.latest(id), HistoryCodec.withoutPath(latest));
+        }
     }
 
     private void take(HistoryStep step) {
@@ -133,20 +167,52 @@ final class History {
     }
 
     private void boundTotal() {
-        long surplus = count - limits.totalMax();
-        if (surplus <= 0) {
+        if (!bounds.isSizedByPeak()) {
+            forgetOldest(count - limits.totalMax());
             return;
         }
-        List<Bytes> first = new ArrayList<>();
-        records.scan(oldest.key, Keys.after(Keys.SUPERSEDED), (key, _) -> {
-            first.add(key);
-            return first.size() < surplus;
-        });
-        for (Bytes superseded : first) {
-            Bytes key = Keys.history(Keys.historyEntry(superseded), Keys.historyRevision(superseded));
-            forget(key, required(records.get(key)));
+        ThinnedHistory older = bounds.thinned();
+        long partMax = bounds.partMax(before);
+        thinOut(Math.min(count - older.records() - partMax, HistoryBounds.SURPLUS_MAX));
+        forgetOldest(Math.min(older.records() - partMax, HistoryBounds.SURPLUS_MAX));
+    }
+
+    /// Moves records from the newer part into the older one, and removes those of frequent saves.
+    private void thinOut(long surplus) {
+        for (Bytes superseded : supersededFrom(bounds.thinned().recordsEnd(), surplus)) {
+            Bytes key = recordKey(superseded);
+            Bytes stored = required(records.get(key));
+            bounds.thinned().addRecord(superseded);
+            if (new FrequentSaves(records).includes(HistoryCodec.history(key, stored))) {
+                forget(key, stored);
+            }
         }
-        oldest.key = first.getLast();
+    }
+
+    private void forgetOldest(long surplus) {
+        for (Bytes superseded : supersededFrom(bounds.oldest().key, surplus)) {
+            Bytes key = recordKey(superseded);
+            Bytes stored = required(records.get(key));
+            HistoryRecord record = HistoryCodec.history(key, stored);
+            if (record.what() == HistoryRecord.What.DELETED) {
+                bounds.thinned().forgotDeletion(record.by().clockMillis());
+            }
+            forget(key, stored);
+            bounds.oldest().key = superseded;
+        }
+    }
+
+    private List<Bytes> supersededFrom(Bytes from, long limit) {
+        if (limit <= 0) {
+            return List.of();
+        }
+        List<Bytes> keys = new ArrayList<>();
+        records.scan(from, Keys.after(Keys.SUPERSEDED), (key, _) -> keys.add(key) && keys.size() < limit);
+        return keys;
+    }
+
+    private static Bytes recordKey(Bytes superseded) {
+        return Keys.history(Keys.historyEntry(superseded), Keys.historyRevision(superseded));
     }
 
     private void forgetEntry(EntryId id) {
@@ -173,7 +239,9 @@ final class History {
     private void forget(Bytes key, Bytes stored) {
         HistoryRecord line = HistoryCodec.history(key, stored);
         records.delete(key);
-        records.delete(Keys.superseded(line.superseded().orElseThrow().by(), line.entry(), line.revision()));
+        Bytes superseded = Keys.superseded(line.superseded().orElseThrow().by(), line.entry(), line.revision());
+        records.delete(superseded);
+        bounds.thinned().removedRecord(superseded);
         if (line.what().isEnd() || line.what().isLoser()) {
             byte kind = line.what().isLoser() ? Keys.LOSER : Keys.DELETED;
             records.delete(Keys.released(line.entry()));

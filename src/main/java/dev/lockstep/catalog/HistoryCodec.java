@@ -92,6 +92,13 @@ final class HistoryCodec {
                                 read(history.getSupersededBy()), history.getSupersededMillis()))));
     }
 
+    /// A record of either kind without the path from which its entry was moved.
+    static Bytes withoutPath(Bytes stored) {
+        return stored(
+                stored,
+                history -> Messages.encode(history.toBuilder().clearPath().build()));
+    }
+
     private static <T> T stored(Bytes stored, Function<Wire.History, T> reader) {
         return RecordCodec.stored("record of history", Wire.History.parser(), stored, reader);
     }

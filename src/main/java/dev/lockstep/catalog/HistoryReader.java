@@ -128,6 +128,12 @@ record HistoryReader(OrderedStore.Records records) {
         }
     }
 
+    List<HistoryRecord> lastDeleted(RelativePath path) {
+        List<HistoryRecord> lines = new ArrayList<>();
+        addSuperseded(listed(Keys.DELETED, path).getLast(), lines);
+        return lines;
+    }
+
     boolean isLastDeleted(HistoryRecord end) {
         RelativePath path = end.path().orElseThrow();
         Bytes own = Keys.atPath(Keys.DELETED, path, end.revision(), end.entry());

@@ -74,6 +74,14 @@ public record HistoryRecord(
         return state.filter(one -> one.provenance().isUnfinished()).isPresent();
     }
 
+    public boolean isLoser() {
+        return what.isLoser();
+    }
+
+    public boolean isDeletion() {
+        return what == What.DELETED;
+    }
+
     public boolean isCurrent() {
         return superseded.isEmpty();
     }

@@ -6,11 +6,13 @@ import dev.lockstep.model.Entry;
 import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
 import dev.lockstep.wire.Messages;
 import dev.lockstep.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ final class Journal {
     /// RocksDB steps over every removed line.
     private Bytes oldest = Keys.first(Keys.JOURNAL);
 
+    private final HistoryBounds bounds;
+
+    Journal(HistoryBounds bounds) {
+        this.bounds = bounds;
+    }
+
     /// The range of the journal. It is part of the summary, which every commit writes. A build without a journal
     /// writes the summary without it, and the journal starts anew after such a commit.
     ///
@@ -34,12 +42,7 @@ final class Journal {
 
         /// For a store without a journal, or whose journal has a gap before `logIndex`.
         static Extent from(long logIndex, OrderedStore.Records records) {
-            long[] lines = {0};
-            records.scan(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (_, _) -> {
-                lines[0]++;
-                return true;
-            });
-            return new Extent(logIndex, lines[0]);
+            return new Extent(logIndex, countUpTo(records, Long.MAX_VALUE - 1));
         }
     }
 
@@ -84,9 +87,9 @@ final class Journal {
     /// Adds the lines of one commit. If a path is too long to be stored, the journal starts anew after the
     /// commit.
     ///
-    /// @param before the range before the commit
-    /// @param linesMax the limit beyond which the oldest lines are removed
-    Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before, long linesMax) {
+    /// @param summary has the tree after the commit, and the range of the journal before it
+    Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Summary summary) {
+        Extent before = summary.journal();
         long since = before.since();
         int added = 0;
         for (Difference difference : lines.differences()) {
@@ -98,18 +101,97 @@ final class Journal {
                 added++;
             }
         }
-        long surplus = Math.min(before.lines() + added - linesMax, before.lines());
-        if (surplus < Math.min(REMOVED_MIN, linesMax)) {
-            return new Extent(since, before.lines() + added);
+        Extent grown = new Extent(since, before.lines() + added);
+        if (!bounds.isSizedByPeak()) {
+            long linesMax = Math.max(bounds.limits().totalMax(), summary.entries());
+            long surplus = Math.min(grown.lines() - linesMax, before.lines());
+            int removed = surplus < Math.min(REMOVED_MIN, linesMax) ? 0 : removeOldest(surplus, stored, batch);
+            return removed == 0
+                    ? grown
+                    : new Extent(Math.max(since, Keys.journalIndex(oldest)), grown.lines() - removed);
+        }
+        if (since > before.since()) {
+            bounds.thinned().setLines(grown.lines());
+            bounds.thinned().raiseOldestMoment(since);
+        }
+        long partMax = bounds.partMax(summary);
+        return thinOut(boundOlderPart(grown, partMax, stored, batch), partMax, stored, batch);
+    }
+
+    private Extent boundOlderPart(Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {
+        ThinnedHistory older = bounds.thinned();
+        int removed = removeOldest(surplus(older.lines(), partMax), stored, batch);
+        if (removed > 0) {
+            older.setLines(older.lines() - removed);
+            older.raiseOldestMoment(Keys.journalIndex(oldest));
+        }
+        return new Extent(extent.since(), extent.lines() - removed);
+    }
+
+    /// Moves whole commits from the newer part into the older one, and removes the lines of frequent saves.
+    private Extent thinOut(Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {
+        ThinnedHistory older = bounds.thinned();
+        int surplus = surplus(extent.lines() - older.lines(), partMax);
+        if (surplus == 0) {
+            return extent;
+        }
+        List<Bytes> moved = new ArrayList<>();
+        List<Bytes> frequent = new ArrayList<>();
+        stored.scan(Keys.journal(extent.since() + 1, 0), Keys.after(Keys.JOURNAL), (key, line) -> {
+            long logIndex = Keys.journalIndex(key);
+            if (moved.size() >= surplus && logIndex > Keys.journalIndex(moved.getLast())) {
+                return false;
+            }
+            if (new FrequentSaves(stored).includes(line(logIndex, line))) {
+                frequent.add(key);
+            }
+            return moved.add(key);
+        });
+        frequent.forEach(batch::delete);
+        older.setLines(older.lines() + moved.size() - frequent.size());
+        return moved.isEmpty()
+                ? extent
+                : new Extent(Keys.journalIndex(moved.getLast()), extent.lines() - frequent.size());
+    }
+
+    private static int surplus(long lines, long linesMax) {
+        return lines - linesMax < Math.min(REMOVED_MIN, linesMax)
+                ? 0
+                : (int) Math.min(lines - linesMax, HistoryBounds.SURPLUS_MAX);
+    }
+
+    /// @return the number of removed lines
+    private int removeOldest(long count, OrderedStore.Records stored, OrderedStore.Batch batch) {
+        if (count == 0) {
+            return 0;
         }
         List<Bytes> first = new ArrayList<>();
-        stored.scan(oldest, Keys.after(Keys.JOURNAL), (key, _) -> {
-            first.add(key);
-            return first.size() < surplus;
-        });
+        stored.scan(oldest, Keys.after(Keys.JOURNAL), (key, _) -> first.add(key) && first.size() < count);
         first.forEach(batch::delete);
-        oldest = first.getLast();
-        return new Extent(Math.max(since, Keys.journalIndex(oldest)), before.lines() + added - first.size());
+        oldest = first.isEmpty() ? oldest : first.getLast();
+        return first.size();
+    }
+
+    /// Removes those of the lines that are still there.
+    Extent erase(SortedSet<Revision> lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before) {
+        long left = before.lines();
+        for (Revision line : lines) {
+            Bytes key = Keys.journal(line.logIndex(), line.position());
+            if (stored.get(key) != null) {
+                batch.delete(key);
+                left--;
+                if (bounds.isSizedByPeak() && line.logIndex() <= before.since()) {
+                    bounds.thinned().setLines(bounds.thinned().lines() - 1);
+                }
+            }
+        }
+        return new Extent(before.since(), left);
+    }
+
+    static long countUpTo(OrderedStore.Records records, long logIndex) {
+        long[] lines = {0};
+        records.scan(Keys.first(Keys.JOURNAL), Keys.journal(logIndex + 1, 0), (_, _) -> ++lines[0] > 0);
+        return lines[0];
     }
 
     /// @return null if a path is too long

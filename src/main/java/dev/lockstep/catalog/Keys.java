@@ -10,6 +10,7 @@ import dev.lockstep.model.Revision;
 import dev.lockstep.model.StoreId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// The keys of the catalog's records. The first byte is the kind.
 final class Keys {
@@ -45,6 +46,18 @@ final class Keys {
 
     /// Dropped and undone versions by their path.
     static final byte LOSER = 'u';
+
+    /// The [PeakSizes].
+    static final Bytes PEAKS = Bytes.utf8("g");
+
+    /// The [ThinnedHistory].
+    static final Bytes THINNED = Bytes.utf8("k");
+
+    /// The [ErasureProgress].
+    static final Bytes ERASURE_PROGRESS = Bytes.utf8("q");
+
+    /// Each [Erasure], by the log index of its order.
+    static final byte ERASURE = 'y';
 
     private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -246,7 +259,28 @@ final class Keys {
         return key.buffer().getLong(1);
     }
 
+    /// The log index and the number of a line.
+    static Revision journalPosition(Bytes key) {
+        return revision(key, 1);
+    }
+
+    static Bytes erasure(long logIndex) {
+        return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES)
+                .put(ERASURE)
+                .putLong(logIndex)
+                .array());
+    }
+
+    static long erasureIndex(Bytes key) {
+        return key.buffer().getLong(1);
+    }
+
     // --- ranges and ids ---
+
+    /// The first possible key after another one.
+    static Bytes successor(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.size() + 1));
+    }
 
     static Bytes first(byte kind) {
         return Bytes.wrap(new byte[] {kind});

@@ -1,5 +1,6 @@
 package dev.lockstep.catalog;
 
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.ConflictMark;
 import dev.lockstep.model.Digest;
@@ -17,10 +18,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -258,6 +262,11 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
+    public List<HistoryRecord> lastDeleted(RelativePath path) {
+        return new HistoryReader(records).lastDeleted(path);
+    }
+
+    @Override
     public boolean isLastDeleted(HistoryRecord end) {
         return new HistoryReader(records).isLastDeleted(end);
     }
@@ -281,10 +290,46 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public int journalLines(long after, int limit) {
-        int[] lines = {0};
-        records.scan(Keys.journal(after + 1, 0), Keys.after(Keys.JOURNAL), (_, _) -> ++lines[0] < limit);
-        return lines[0];
+    public void scanJournal(long after, BiPredicate<Revision, JournalLine> visitor) {
+        records.scan(
+                Keys.journal(after + 1, 0),
+                Keys.after(Keys.JOURNAL),
+                (key, stored) -> visitor.test(Keys.journalPosition(key), Journal.line(Keys.journalIndex(key), stored)));
+    }
+
+    @Override
+    public long journalLines() {
+        return summary.journal().lines();
+    }
+
+    @Override
+    public long oldestMoment() {
+        return new ThinnedHistory(records).oldestMoment(summary.journal());
+    }
+
+    @Override
+    public long forgottenDeletionMillis() {
+        return new ThinnedHistory(records).forgottenMillis();
+    }
+
+    @Override
+    public PeakSizes peaks() {
+        return PeakSizes.of(records);
+    }
+
+    @Override
+    public ErasureProgress erasureProgress() {
+        return ErasureProgress.of(records);
+    }
+
+    @Override
+    public NavigableMap<Long, Erasure> erasures() {
+        NavigableMap<Long, Erasure> all = new TreeMap<>();
+        records.scan(Keys.first(Keys.ERASURE), Keys.after(Keys.ERASURE), (key, stored) -> {
+            all.put(Keys.erasureIndex(key), Erasure.decode(stored));
+            return true;
+        });
+        return all;
     }
 
     @Override
@@ -293,8 +338,8 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public CatalogAsOf before(long since, @Nullable NodeId node) {
-        return CatalogAsOf.of(this, since, node);
+    public CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope) {
+        return new CatalogAsOf(this, since, node, scope);
     }
 
     private Entry linked(Bytes id) {

@@ -31,6 +31,14 @@ record Summary(
         return new Summary(logIndex, nextId, entries, conflictCopies, digest, history, fileBytes, journal);
     }
 
+    FolderSize size() {
+        return new FolderSize(entries, fileBytes);
+    }
+
+    Summary withHistory(long records) {
+        return new Summary(appliedIndex, nextId, entries, conflictCopies, digest, records, fileBytes, journal);
+    }
+
     /// Whether the entry was created after this state.
     boolean isNew(EntryId id) {
         return id.compareTo(nextId) >= 0;

@@ -123,7 +123,10 @@ final class CompleteCommand implements Callable<Integer> {
                 Stream.concat(Stream.of("today", "yesterday"), Marks.read(client(command)).all().keySet().stream())
                         .toList();
             case "PATH", "PATH[@REV]" ->
-                paths(client(command), typed, Set.of("restore", "log", "rewind").contains(command.name()));
+                paths(
+                        client(command),
+                        typed,
+                        Set.of("restore", "log", "rewind", "usage", "erase").contains(command.name()));
             default -> List.of();
         };
     }

@@ -16,6 +16,7 @@ import dev.lockstep.cli.demo.DemoCommand;
 import dev.lockstep.cli.demo.TrainCommand;
 import dev.lockstep.cli.files.CatCommand;
 import dev.lockstep.cli.files.ConflictsCommand;
+import dev.lockstep.cli.files.EraseCommand;
 import dev.lockstep.cli.files.ForgetCommand;
 import dev.lockstep.cli.files.IgnoredCommand;
 import dev.lockstep.cli.files.JournalCommand;
@@ -26,6 +27,7 @@ import dev.lockstep.cli.files.PublishCommand;
 import dev.lockstep.cli.files.RestoreCommand;
 import dev.lockstep.cli.files.RewindCommand;
 import dev.lockstep.cli.files.SearchCommand;
+import dev.lockstep.cli.files.UsageCommand;
 import dev.lockstep.cli.files.WatchCommand;
 import dev.lockstep.cli.health.DoctorCommand;
 import dev.lockstep.cli.health.StatusCommand;
@@ -99,6 +101,8 @@ public final class Lockstep {
             PublishCommand.class,
             RewindCommand.class,
             MarkCommand.class,
+            UsageCommand.class,
+            EraseCommand.class,
             IgnoredCommand.class,
             ForgetCommand.class,
             ConflictsCommand.class,

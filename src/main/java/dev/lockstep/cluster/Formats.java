@@ -95,7 +95,7 @@ public final class Formats {
     }
 
     /// The format that a new member must be able to read: the log has such commands, or any member may propose one.
-    /// Nobody proposes later formats than [CommandCodec#MANY_CHANGES] unasked.
+    /// Later formats than [CommandCodec#MANY_CHANGES] are only proposed when a feature needs them.
     int required() {
         return Math.max(inLog(), Math.min(CommandCodec.MANY_CHANGES, readByAll(CommandCodec.FORMAT)));
     }

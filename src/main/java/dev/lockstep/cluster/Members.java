@@ -121,6 +121,12 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats;
     }
 
+    /// The members that are known to run a version which cannot read a format. Blocks while it asks them.
+    public List<NodeId> unableToRead(int format) throws InterruptedException {
+        formats.ask(new PeerQuestions(self, calls, this::all, this::all));
+        return formats.olderThan(format).stream().map(Member::node).toList();
+    }
+
     public KeyRenewal renewal() {
         return renewal;
     }

@@ -2,6 +2,7 @@ package dev.lockstep.consensus;
 
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Member;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// The ordered log that all nodes agree on. Thread-safe; no call blocks. Each node applies the commits to the
@@ -22,6 +23,12 @@ public interface Consensus extends AutoCloseable {
 
     /// @return an index at or above everything committed before the call; fails without a quorum
     CompletableFuture<Long> readIndex();
+
+    /// Takes the next step towards removing the entries up to an applied index from this node's disk, and the snapshots
+    /// from before it. Unlike the other methods, it waits for the disk. One thread calls it, until it returns true.
+    ///
+    /// @return whether they are gone
+    boolean discardUpTo(long logIndex) throws IOException;
 
     ConsensusStatus status();
 

@@ -20,6 +20,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,9 @@ public final class GrowingCopies {
     private final Reservations reservations;
     private final Supplier<RelativePath> partNames;
     private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// Shared while a copy grows, and exclusive while copies are truncated.
+    private final ReadWriteLock resizing = new ReentrantReadWriteLock();
 
     /// Reads ranges of the content that is to be staged.
     @FunctionalInterface
@@ -105,6 +110,8 @@ public final class GrowingCopies {
         }
         Growing one = growing(record.id());
         synchronized (one) {
+            resizing.readLock().lock();
+
             // The new bytes are written to the copy, and then to the file in the folder.
             try (var _ = reservations.pruning().add(2 * (content.sizeBytes() - base.sizeBytes()))) {
                 Copy copy = one.copy;
@@ -114,7 +121,19 @@ public final class GrowingCopies {
                 return longer != null;
             } catch (IOException failed) {
                 return false;
+            } finally {
+                resizing.readLock().unlock();
             }
+        }
+    }
+
+    /// Removes the bytes that belong to no content any more. Waits for the copies that are growing.
+    void trim() throws IOException {
+        resizing.writeLock().lock();
+        try {
+            prefixes.trim();
+        } finally {
+            resizing.writeLock().unlock();
         }
     }
 

@@ -40,6 +40,10 @@ public final class InlineContents {
         return before;
     }
 
+    synchronized void erase(Digest digest) {
+        remove(digest);
+    }
+
     /// Records the file that a content was placed in.
     public synchronized void placed(Digest digest, Inode file) {
         InlineContent before = waiting.remove(digest);

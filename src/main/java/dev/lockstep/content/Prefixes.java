@@ -1,5 +1,6 @@
 package dev.lockstep.content;
 
+import dev.lockstep.folder.FileHandle;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.Kind;
 import dev.lockstep.folder.RenameMode;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -146,6 +148,24 @@ final class Prefixes {
             state.unlinkIfThere(prefix.file());
         }
         state.unlinkIfThere(link(digest));
+    }
+
+    /// Removes one content. Its bytes stay in the shared file until [#trim].
+    synchronized void unlink(Digest digest) throws IOException {
+        state.unlinkIfThere(link(digest));
+    }
+
+    /// Truncates each shared file after its longest content, and removes those without any. No file may grow meanwhile.
+    synchronized void trim() throws IOException {
+        forEach(_ -> {});
+        for (Map.Entry<Digest, Stamp> one : new TreeMap<>(longest).entrySet()) {
+            Prefix prefix = find(one.getKey());
+            if (prefix != null && prefix.sizeBytes() < one.getValue().sizeBytes()) {
+                try (FileHandle file = state.openWrite(prefix.file())) {
+                    file.truncate(prefix.sizeBytes());
+                }
+            }
+        }
     }
 
     private RelativePath link(Digest digest) {

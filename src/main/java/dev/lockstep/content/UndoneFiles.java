@@ -12,6 +12,7 @@ import dev.lockstep.model.Name;
 import dev.lockstep.model.RelativePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Copies of files whose changes are undone, by their paths: `undone/TIME/PATH` in the state directory. A new directory
-/// is begun when a path is kept a second time. Only an administrator removes them, by hand or by a setting.
+/// is begun when a path is kept a second time. Only an administrator removes them, by hand, by a setting or by
+/// an erasure.
 ///
 /// Of a large file that begins with its base revision, only the added bytes are copied, to `PATH.added-after-N`, where
 /// N is the size of the base. A large file that grows on before it is undone continues its copy. Thread-safe.
@@ -75,6 +77,31 @@ public final class UndoneFiles {
 
     public UndoneUse use() {
         return use;
+    }
+
+    /// Like [#keep(Written)], and queues the line for the history. An erasure sees both or neither.
+    public boolean keep(Written written, Bytes line) throws IOException {
+        synchronized (index) {
+            boolean isKept = keep(written);
+            if (isKept) {
+                unsent.add(line);
+            }
+            return isKept;
+        }
+    }
+
+    public ErasableCopies erasable() {
+        return new ErasableCopies(state, index, unsent, use);
+    }
+
+    /// The path in the folder from which a copy was made, and the one that it is if the copy has only added bytes.
+    static Stream<RelativePath> origins(RelativePath copy) {
+        RelativePath path = new RelativePath(copy.names().subList(Math.min(2, copy.depth()), copy.depth()));
+        Bytes name = copy.name().bytes();
+        int added = new String(name.unsafeArray(), StandardCharsets.ISO_8859_1).lastIndexOf(ADDED);
+        boolean hasSuffix =
+                added > 0 && !path.isRoot() && !name.slice(0, added).toUtf8().matches("\\.\\.?");
+        return hasSuffix ? Stream.of(path, path.parent().child(new Name(name.slice(0, added)))) : Stream.of(path);
     }
 
     /// Copies a file or symlink of the folder. Durable on return; may take long.

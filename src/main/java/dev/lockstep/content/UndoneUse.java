@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,11 @@ public final class UndoneUse {
     /// @param isExpired whether to remove a copy that was last written at this time, in nanoseconds since 1970
     /// @return the number of removed copies
     public long measure(LongPredicate isExpired) throws IOException {
+        return removeIf((_, stamp) -> isExpired.test(stamp.ctimeNanos()));
+    }
+
+    /// Like [#measure], for copies that are chosen by their path in the state directory.
+    long removeIf(BiPredicate<RelativePath, Stamp> isChosen) throws IOException {
         Size[] found = {new Size(0, 0)};
         long[] removed = {0};
         Deque<RelativePath> unread = new ArrayDeque<>(List.of(UndoneFiles.DIRECTORY));
@@ -87,7 +93,7 @@ public final class UndoneUse {
                 Stamp stamp = state.stat(path);
                 if (stamp != null && stamp.kind() == Kind.DIRECTORY) {
                     unread.push(path);
-                } else if (stamp != null && isExpired.test(stamp.ctimeNanos()) && remove(path, stamp)) {
+                } else if (stamp != null && isChosen.test(path, stamp) && remove(path, stamp)) {
                     removed[0]++;
                 } else if (stamp != null) {
                     found[0] = found[0].with(1, stamp.sizeBytes());

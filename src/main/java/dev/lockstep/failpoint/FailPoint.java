@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | `error` | an `IOException`, each time, if the point can throw one |
 /// | `defect` | an `IllegalStateException`, each time |
 ///
-/// `CrashIT` kills a node at every one of them. Thread-safe.
+/// `CrashIT` kills a node at every one of them, and `EraseIT` at those of an erasure. Thread-safe.
 public enum FailPoint {
     INCARNATION_COUNTED,
     RUN_RECORDED,
@@ -64,6 +64,11 @@ public enum FailPoint {
     INSTALL_VERIFIED,
     INSTALL_DONE,
 
+    ERASING_RECORDS,
+    ERASING_SNAPSHOT,
+    ERASING_LOG,
+    ERASING_CONTENT,
+    ERASING_NOTED,
     PERIODIC_ROUND;
 
     /// The exit status that a shell reports after SIGKILL.

@@ -205,6 +205,11 @@ public final class MountedDisks {
         return hidden;
     }
 
+    /// The staging directories that may have files.
+    public Set<RelativePath> stagingDirectories() {
+        return Set.copyOf(used);
+    }
+
     interface Opener {
         DirectoryHandle open(RelativePath point) throws FolderException;
     }

@@ -1,8 +1,10 @@
 package dev.lockstep.index;
 
 import dev.lockstep.model.Bytes;
+import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
+import dev.lockstep.model.Revision;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -20,6 +22,17 @@ public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T>
     /// Must be the last part of a key or value.
     public static final Codec<Name> NAME =
             new Codec<>((out, name) -> out.put(name.bytes().unsafeArray()), in -> new Name(Bytes.copyOf(in)));
+
+    /// Must be the last part of a key or value.
+    public static final Codec<Bytes> BYTES = new Codec<>((out, bytes) -> out.put(bytes.unsafeArray()), Bytes::copyOf);
+
+    public static final Codec<Revision> REVISION = new Codec<>(
+            (out, revision) -> out.putLong(revision.logIndex()).putInt(revision.position()),
+            in -> new Revision(in.getLong(), in.getInt()));
+
+    /// Must be the last part of a key or value.
+    public static final Codec<Digest> DIGEST =
+            new Codec<>((out, digest) -> out.put(digest.bytes().unsafeArray()), in -> new Digest(Bytes.copyOf(in)));
 
     public static final Codec<Inode> INODE = new Codec<>(
             (out, inode) -> putSigned(out, inode.number(), inode.birthNanos(), inode.device(), inode.name()), in -> {

@@ -42,6 +42,11 @@ public final class Cursor<T> {
         return next;
     }
 
+    /// The element that [#next] will return. Call this only if [#hasNext].
+    public T peek() {
+        return page.getFirst();
+    }
+
     /// The element that [#next] has returned last; null before the first.
     public @Nullable T last() {
         return last;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 /// A sorted map whose heap use is bounded. A small map is only on the heap. A large one spills to the [Workspace], and
@@ -83,6 +84,14 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return before;
     }
 
+    /// Like [Map#merge].
+    public synchronized void merge(K key, V value, BinaryOperator<V> combine) {
+        V before = put(key, value);
+        if (before != null) {
+            buffer(key, Optional.of(combine.apply(before, value)));
+        }
+    }
+
     /// @return the previous value, or null
     public synchronized @Nullable V remove(K key) {
         V before = get(key);
@@ -137,6 +146,13 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         }
         floor = isFromStart && !page.isEmpty() ? page.getFirst().getKey() : floor;
         return page;
+    }
+
+    /// A cursor over the entries after a key. It misses changes behind it or within the page that it has read.
+    ///
+    /// @param start null for all entries
+    public Cursor<Map.Entry<K, V>> cursor(@Nullable K start) {
+        return new Cursor<>((last, limit) -> after(last == null ? start : last.getKey(), limit));
     }
 
     private void buffer(K key, Optional<V> value) {

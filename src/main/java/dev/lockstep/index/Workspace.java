@@ -1,6 +1,8 @@
 package dev.lockstep.index;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 /// Temporary space in the store of the folder index, for collections that can have one element for each file. Its
@@ -9,6 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Workspace {
     private static final byte PREFIX = 'w';
     private static final Codec<Boolean> PRESENT = new Codec<>((_, _) -> {}, _ -> true);
+
+    /// The elements that each collection of a [Scope] keeps on the heap.
+    public static final int SCOPE_MEMORY_MAX = 8192;
 
     private final IndexStore store;
     private final AtomicLong ranges = new AtomicLong();
@@ -34,6 +39,32 @@ public final class Workspace {
     /// @param memoryMax the number of elements that the set keeps on the heap
     public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys, int memoryMax) {
         return new SpillingSet<>(map(keys, PRESENT, memoryMax));
+    }
+
+    public Scope scope() {
+        return new Scope();
+    }
+
+    /// The collections of one task, which are released together. Not thread-safe.
+    public final class Scope implements AutoCloseable {
+        private final List<SpillingMap<?, ?>> maps = new ArrayList<>();
+
+        private Scope() {}
+
+        public <K extends Comparable<K>, V> SpillingMap<K, V> map(Codec<K> keys, Codec<V> values) {
+            SpillingMap<K, V> map = Workspace.this.map(keys, values, SCOPE_MEMORY_MAX);
+            maps.add(map);
+            return map;
+        }
+
+        public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys) {
+            return new SpillingSet<>(map(keys, PRESENT));
+        }
+
+        @Override
+        public void close() {
+            maps.forEach(SpillingMap::clear);
+        }
     }
 
     private byte[] nextRange() {

@@ -1,10 +1,15 @@
 package dev.lockstep.node;
 
+import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.cluster.PeerQuestions;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.erase.ErasingMember;
+import dev.lockstep.erase.ErasureLoop;
+import dev.lockstep.model.Member;
 import dev.lockstep.retention.HistoryKeeper;
+import dev.lockstep.retention.HistoryPeriods;
 import dev.lockstep.retention.Redundancy;
 import dev.lockstep.retention.StagedSweep;
 import dev.lockstep.retention.WitnessStore;
@@ -12,7 +17,7 @@ import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Transfer;
 import java.time.InstantSource;
 
-/// Keeps old and undone contents on enough servers, and within their limits.
+/// Keeps old and undone contents on enough servers, and within their limits, and carries out erasures.
 record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
     /// Answers the calls of peers for contents from now on.
     static ContentUpkeep open(
@@ -29,6 +34,7 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
                 System::nanoTime);
         HistoryKeeper history = new HistoryKeeper(
                 sources,
+                storage.stores().index(),
                 agreement.progress(),
                 () -> run.config().tuned().retention(),
                 InstantSource.system(),
@@ -45,10 +51,15 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
                 UndoneKeeper.of(run.config(), storage.stores().undone(), run.runningTime(), search));
     }
 
-    void begin(ThisRun run, Storage storage, Agreement agreement, Replication replication) {
+    void begin(ThisRun run, Member self, Storage storage, Agreement agreement, Replication replication) {
         Lifecycle life = run.life();
         ContentStore contents = storage.contents();
         ContentSearch search = replication.search();
+        Consensus consensus = agreement.consensus();
+        ErasureLoop erasures = new ErasureLoop(
+                new ErasingMember(self, storage.stores(), replication.replica(), consensus, search, System::nanoTime),
+                logIndex -> run.terms().isWitness() || history.knownErasure() >= logIndex);
+        life.paced("erasure", () -> erasures.round(agreement.progress()));
         if (run.terms().isWitness()) {
             WitnessStore store =
                     new WitnessStore(contents, new WitnessedServers(agreement.questions(), search, storage.catalog()));
@@ -56,11 +67,21 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
             life.every("deposit", WitnessStore.ROUND, store::tryRound);
         } else {
             contents.makesRoom(history.roomMaker());
-            life.paced("history", history::round);
-            Consensus consensus = agreement.consensus();
+
             StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
             life.paced("undone", undone::round);
+            HistoryPeriods periods = new HistoryPeriods(
+                    storage.catalog(),
+                    consensus,
+                    () -> agreement.members().formats().mayPropose(CommandCodec.HISTORY_COMMANDS),
+                    () -> run.config().tuned().retention(),
+                    InstantSource.system(),
+                    run.runningTime()::since);
+            life.paced("history", () -> {
+                periods.round();
+                return history.round();
+            });
         }
     }
 }

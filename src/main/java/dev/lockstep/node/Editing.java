@@ -7,7 +7,9 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.Forgetter;
 import dev.lockstep.edit.Uploads;
-import dev.lockstep.query.PastTreeBudget;
+import dev.lockstep.erase.Eraser;
+import dev.lockstep.index.Workspace;
+import dev.lockstep.model.NodeId;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.Rewinder;
@@ -19,11 +21,13 @@ public record Editing(
         Edits edits,
         Uploads uploads,
         Rewinder rewinder,
+        Eraser eraser,
         Forgetter forgetter,
         OwnerAgreement owners,
         OwnerConversion conversion) {
 
-    static Editing of(Storage storage, Agreement agreement, Replication replication, PastTreeBudget pastTrees) {
+    static Editing of(NodeId self, Storage storage, Agreement agreement, Replication replication) {
+        Workspace workspace = storage.stores().index().workspace();
         Catalog catalog = storage.catalog();
         ContentStore contents = storage.contents();
         FolderReplica replica = replication.replica();
@@ -41,7 +45,8 @@ public record Editing(
         return new Editing(
                 edits,
                 new Uploads(contents),
-                new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, pastTrees),
+                new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, workspace),
+                new Eraser(self, catalog, agreement.consensus(), agreement.members(), workspace),
                 new Forgetter(catalog, readPoint, replica),
                 new OwnerAgreement(agreement.members(), catalog),
                 new OwnerConversion(catalog, storage.stores().index(), replica));

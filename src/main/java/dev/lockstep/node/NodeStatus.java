@@ -84,6 +84,7 @@ public record NodeStatus(
         long diskBytes,
         long freeBytes,
         long historyBytes,
+        HistoryStatus history,
         HolderStatus holders,
         UndoneStatus undone,
         long pid,

@@ -2,7 +2,7 @@
 /// [dev.lockstep.node.NodeConfig]. Out: a running node.
 ///
 /// May use `catalog`, `catalog.rocksdb`, `cluster`, `consensus`, `consensus.ratis`, `consensus.transport`, `content`,
-/// `edit`, `folder`, `ignore`, `index`, `index.rocksdb`, `line`, `order`, `owners`, `propose`, `query`,
+/// `edit`, `erase`, `folder`, `ignore`, `index`, `index.rocksdb`, `line`, `order`, `owners`, `propose`, `query`,
 /// `replica`, `retention`, `rewind`, `state`, `transfer`, `verify`, `watch` and `wire`.
 @NullMarked
 package dev.lockstep.node;

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 /// @param members      voters first
 /// @param witness      the voter without a folder
 /// @param readers      the members that never vote
+/// @param erasing      the members that have not finished an erasure
 record ClusterFacts(
         String node,
         long nowMillis,
@@ -28,7 +29,8 @@ record ClusterFacts(
         List<String> misfits,
         List<MemberFacts> members,
         Optional<String> witness,
-        Set<String> readers) {
+        Set<String> readers,
+        List<String> erasing) {
     private static final long LATE_MILLIS = 1_000;
 
     ClusterFacts {
@@ -59,7 +61,18 @@ record ClusterFacts(
 
     private ClusterFacts with(List<MemberFacts> some) {
         return new ClusterFacts(
-                node, nowMillis, folder, entries, fileBytes, conflicts, burstChanges, misfits, some, witness, readers);
+                node,
+                nowMillis,
+                folder,
+                entries,
+                fileBytes,
+                conflicts,
+                burstChanges,
+                misfits,
+                some,
+                witness,
+                readers,
+                erasing);
     }
 
     int voters() {

@@ -318,7 +318,8 @@ public final class ClusterOverview implements AutoCloseable {
                 node.members().witness().map(NodeId::value),
                 node.members().readers().stream()
                         .map(reader -> reader.node().value())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                status.history().erasing());
     }
 
     private static String serversFolder(List<MemberFacts> members, NodeStatus witness) {

@@ -24,6 +24,7 @@ public record ClusterView(
         long tooFewHolders,
         long committed,
         Verdict verdict,
+        ClusterHistory history,
         List<LargeTransfer> transfers,
         List<OfferedPlace> offeredPlaces,
         List<Row> nodes) {
@@ -89,6 +90,7 @@ public record ClusterView(
                 facts.tooFewHolders(),
                 facts.committed(),
                 Verdict.of(facts),
+                ClusterHistory.of(facts),
                 LargeTransfer.of(facts),
                 OfferedPlace.of(facts),
                 facts.members().stream().map(member -> row(member, facts)).toList());

@@ -64,6 +64,7 @@ final class OwnReport {
                                 ? ""
                                 : status.noRoom().getFirst().reason())
                 .setChanging(status.changing().size())
+                .setReach(reach(status))
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
@@ -91,6 +92,14 @@ final class OwnReport {
             }
         }
         return report.build();
+    }
+
+    private static Wire.NodeReport.Reach reach(NodeStatus status) {
+        return Wire.NodeReport.Reach.newBuilder()
+                .setCompleteSince(status.history().completeSince())
+                .setDeletedSince(status.history().deletedSince())
+                .setPrunedEarlyBy(Objects.requireNonNullElse(status.history().prunedEarlyBy(), ""))
+                .build();
     }
 
     private static Wire.NodeReport.CatchingUp encode(CatchUpStatus progress) {

@@ -1,6 +1,7 @@
 package dev.lockstep.query;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.catalog.Erasure;
 import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -77,12 +79,27 @@ public final class Changes {
     public record Known(long last, long first) {}
 
     public Known known() {
-        return catalog.read(view -> new Known(view.appliedIndex(), view.journalSince() + 1));
+        return catalog.read(view -> new Known(view.appliedIndex(), firstWithoutGap(view)));
+    }
+
+    /// A client that would miss an erased line, such as the deletion of a file that it has, must start again.
+    private static long firstWithoutGap(Catalog.View view) {
+        return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
+    }
+
+    /// The first log index of the journal for people, in which the older changes of some files may be missing.
+    public long firstInJournal() {
+        return catalog.read(view -> view.oldestMoment() + 1);
+    }
+
+    /// The erasures that were ordered after one log index and before another, by their log index.
+    public SortedMap<Long, Erasure> erasures(long after, long before) {
+        return catalog.walk(Catalog.View::erasures).subMap(after, false, Math.max(after, before), false);
     }
 
     /// Why an earlier moment cannot be read.
-    public static String unknown(Catalog.View view) {
-        return "the changes since then are not known any more; the oldest moment is log index " + view.journalSince();
+    public static String unknown(long oldestMoment) {
+        return "the changes since then are not known any more; the oldest moment is log index " + oldestMoment;
     }
 
     /// The newest changes after one log index and before another, in log order.
@@ -90,7 +107,7 @@ public final class Changes {
     /// @param count see [NewestLines]
     public Answer.Told latest(long after, long before, int count, BiPredicate<Catalog.View, JournalLine> filter) {
         return catalog.walk(view -> {
-            long first = Math.max(after, view.journalSince());
+            long first = Math.max(after, view.oldestMoment());
             List<JournalLine> found = List.of();
             long end = Math.min(before, view.appliedIndex() + 1);
             long width = SEARCHED_MIN;
@@ -125,7 +142,7 @@ public final class Changes {
     }
 
     static OptionalLong before(Catalog.View view, Instant time) {
-        long last = view.journalSince();
+        long last = view.oldestMoment();
         long found = last;
         int earlier = 0;
         int most = 0;
@@ -139,7 +156,7 @@ public final class Changes {
                 found = last;
             }
         }
-        if (most == 0 && view.journalSince() > 0) {
+        if (most == 0 && view.oldestMoment() > 0) {
             return OptionalLong.empty();
         }
         return OptionalLong.of(found == last ? view.appliedIndex() : found);
@@ -159,7 +176,7 @@ public final class Changes {
         return catalog.walk(view -> {
             Map<NodeId, Deletion> deletions = new HashMap<>();
             OptionalLong found = OptionalLong.empty();
-            for (JournalLine line : JournalPages.between(view, view.journalSince(), Long.MAX_VALUE)) {
+            for (JournalLine line : JournalPages.between(view, view.oldestMoment(), Long.MAX_VALUE)) {
                 if (line.what() != JournalLine.What.DELETED || !line.path().startsWith(directory)) {
                     continue;
                 }
@@ -225,7 +242,7 @@ public final class Changes {
             List<JournalLine> all = view.journal(after, question.limit());
             boolean isFull = JournalLine.isFull(all, question.limit());
             return new Page(
-                    view.journalSince() + 1,
+                    firstWithoutGap(view),
                     isFull ? all.getLast().logIndex() : Math.max(after, view.appliedIndex()),
                     all.stream()
                             .filter(line ->

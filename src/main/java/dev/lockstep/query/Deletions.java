@@ -2,13 +2,17 @@ package dev.lockstep.query;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.index.Codec;
+import dev.lockstep.index.Cursor;
+import dev.lockstep.index.SpillingMap;
+import dev.lockstep.index.Workspace;
+import dev.lockstep.model.Bytes;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.Name;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.model.Revision;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +41,10 @@ public final class Deletions {
     /// @param index the first log index of the deletion
     /// @param time  of its last file, in milliseconds since 1970; 0 if unknown
     /// @param path  a file, or a directory with a slash behind it
+    /// @param bytes the size of the files when they were deleted
     /// @param names of the files, at most 1000, if their directory still exists and there are several
-    public record Deletion(long index, long time, String node, String path, long files, List<String> names) {
+    public record Deletion(
+            long index, long time, String node, String path, long files, long bytes, List<String> names) {
         public Deletion {
             names = List.copyOf(names);
         }
@@ -52,6 +58,7 @@ public final class Deletions {
         private final long endMillis;
         private final List<Name> first = new ArrayList<>();
         private long files;
+        private long bytes;
         private long logIndex;
         private long startMillis;
 
@@ -61,8 +68,9 @@ public final class Deletions {
             this.startMillis = millis;
         }
 
-        private void add(RelativePath path, HistoryRecord end) {
+        private void add(RelativePath path, HistoryRecord end, long sizeBytes) {
             files++;
+            bytes += sizeBytes;
             logIndex = end.revision().logIndex();
             startMillis = end.by().clockMillis();
             if (first.size() < NAMES_MAX) {
@@ -80,6 +88,7 @@ public final class Deletions {
                             ? cause.top().child(first.getFirst()).toString()
                             : cause.top().isRoot() ? "" : cause.top() + "/",
                     files,
+                    bytes,
                     isOneFile || cause.isGone()
                             ? List.of()
                             : first.stream().sorted().map(Name::toString).toList());
@@ -94,27 +103,49 @@ public final class Deletions {
 
     /// @param isShown whether a deleted path may be part of the result
     public static List<Deletion> of(
-            Catalog.View view, RelativePath directory, int limit, Predicate<RelativePath> isShown) {
-        // The records themselves would fill the heap.
-        record End(Revision revision, EntryId entry) {}
-        List<End> ends = new ArrayList<>();
+            Catalog.View view,
+            RelativePath directory,
+            int limit,
+            Predicate<RelativePath> isShown,
+            Workspace.Scope scope) {
+        SpillingMap<Bytes, Long> sizes = scope.map(Codec.BYTES, Codec.NUMBER);
         view.forEachHistory(records -> {
             HistoryRecord last = records.getLast();
-            if (last.what() == HistoryRecord.What.DELETED && last.path().isPresent()) {
-                ends.add(new End(last.revision(), last.entry()));
+            if (last.what() == HistoryRecord.What.DELETED
+                    && last.path().filter(path -> path.startsWith(directory)).isPresent()) {
+                sizes.put(newestFirst(last), lastSize(records.reversed()));
             }
         });
-        ends.sort(Comparator.comparing(End::revision).reversed());
         Deletions found = new Deletions(view, directory, isShown);
-        for (End next : ends) {
-            HistoryRecord end = view.end(next.entry()).orElseThrow();
+        for (Cursor<Map.Entry<Bytes, Long>> ends = sizes.cursor(null); ends.hasNext(); ) {
+            Map.Entry<Bytes, Long> next = ends.next();
+            HistoryRecord end = view.end(new EntryId(next.getKey().buffer().getLong(2 * Long.BYTES)))
+                    .orElseThrow();
             found.reached.put(end.by().node(), end.by().clockMillis());
             if (found.isComplete(limit)) {
                 break;
             }
-            found.add(end);
+            found.add(end, next.getValue());
         }
         return found.groups.stream().limit(limit).map(Group::shown).toList();
+    }
+
+    /// A key that ends with the entry.
+    private static Bytes newestFirst(HistoryRecord end) {
+        return Bytes.wrap(ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(~end.revision().logIndex())
+                .putLong(~(long) end.revision().position())
+                .putLong(end.entry().value())
+                .array());
+    }
+
+    /// The size of the first version among the records; 0 if they have none.
+    static long lastSize(List<HistoryRecord> newestFirst) {
+        return newestFirst.stream()
+                .flatMap(record -> record.state().stream())
+                .mapToLong(state -> FolderHistory.sizeBytes(state.content()))
+                .findFirst()
+                .orElse(0);
     }
 
     /// Whether no other file belongs to the first groups. Only the clock of a group's own node says that.
@@ -130,9 +161,9 @@ public final class Deletions {
         return Math.abs(group.startMillis - millis) <= TOGETHER_MILLIS;
     }
 
-    private void add(HistoryRecord end) {
+    private void add(HistoryRecord end, long sizeBytes) {
         RelativePath path = end.path().orElseThrow();
-        if (!path.startsWith(directory) || !view.isLastDeleted(end) || exists(path) || !isShown.test(path)) {
+        if (!view.isLastDeleted(end) || exists(path) || !isShown.test(path)) {
             return;
         }
         Cause cause = cause(path, end.by().node());
@@ -142,7 +173,7 @@ public final class Deletions {
             latest.put(cause, group);
             groups.add(group);
         }
-        group.add(path, end);
+        group.add(path, end, sizeBytes);
     }
 
     private Cause cause(RelativePath path, NodeId node) {

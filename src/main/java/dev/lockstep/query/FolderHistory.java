@@ -4,6 +4,7 @@ import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.catalog.NameHistory;
 import dev.lockstep.catalog.Provenance;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
@@ -26,8 +27,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +42,17 @@ public final class FolderHistory {
     /// The most entries in one answer.
     public static final int ENTRIES_MAX = 10_000;
 
+    /// Each takes a few megabytes of the heap. Further requests for earlier moments wait.
+    private static final int PAST_TREES_MAX = 3;
+
     private final Catalog catalog;
     private final ReadPoint readPoint;
     private final ContentSearch search;
-    private final PastTreeBudget budget;
+    private final Workspace workspace;
+    private final Semaphore pastTrees = new Semaphore(PAST_TREES_MAX, true);
 
-    public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search, PastTreeBudget budget) {
-        this.budget = budget;
+    public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search, Workspace workspace) {
+        this.workspace = workspace;
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
@@ -225,6 +232,9 @@ public final class FolderHistory {
             if (found.isEmpty() && !path.isRoot()) {
                 return new ReadResult.Missing<>("nothing was at " + path + " at log index " + at);
             }
+            if (found.filter(entry -> entry.revision().logIndex() > at).isPresent()) {
+                return new ReadResult.Gone<>("the version of " + path + " at log index " + at + " is no longer known");
+            }
             return found.filter(entry -> !entry.content().isDirectory()).isEmpty()
                     ? missing(path, found)
                     : new ReadResult.Found<>(at, state(found.get()));
@@ -243,19 +253,19 @@ public final class FolderHistory {
         if (index.isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
-        return catalog.walk(view -> {
-            if (at < view.journalSince()) {
-                return new ReadResult.Gone<>(Changes.unknown(view));
-            }
-            if (at > view.appliedIndex()) {
-                return new ReadResult.Missing<>("the log has not reached index " + at + " yet");
-            }
-            try (PastTreeBudget.Allowance memory = budget.reserve(view, at)) {
-                return memory.refusal().isPresent()
-                        ? new ReadResult.Unfit<>(memory.refusal().get())
-                        : reader.apply(view.before(at, null).view());
-            }
-        });
+        pastTrees.acquire();
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view -> {
+                if (at < view.oldestMoment()) {
+                    return new ReadResult.Gone<>(Changes.unknown(view.oldestMoment()));
+                }
+                return at > view.appliedIndex()
+                        ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
+                        : reader.apply(view.before(at, null, scope).view());
+            });
+        } finally {
+            pastTrees.release();
+        }
     }
 
     private static Optional<HistoryRecord.State> state(
@@ -327,12 +337,34 @@ public final class FolderHistory {
         boolean isWhole = items.size() <= excerpt.limit()
                 && deleted.size() < ENTRIES_MAX
                 && deleted.stream().mapToLong(RelativePath::weight).sum() < Limits.LIST_WEIGHT_MAX;
+        List<Listing.DeletedFile> files =
+                deleted.stream().map(one -> deletedFile(view, one)).toList();
         return new Listing(
                 path.toString(),
                 index,
                 items.subList(0, Math.min(excerpt.limit(), items.size())),
-                deleted.stream().map(RelativePath::toString).toList(),
+                files.stream().map(Listing.DeletedFile::path).toList(),
+                files,
                 isWhole);
+    }
+
+    private static Listing.DeletedFile deletedFile(Catalog.View view, RelativePath path) {
+        List<HistoryRecord> records = view.lastDeleted(path);
+        HistoryRecord.Signature by = records.getLast().by();
+        return new Listing.DeletedFile(
+                path.toString(),
+                Deletions.lastSize(records.reversed()),
+                time(by.clockMillis()),
+                by.node().value());
+    }
+
+    /// The newest deletions below a directory in this node's catalog, see [Deletions].
+    public ReadResult.Found<List<Deletions.Deletion>> deletions(
+            RelativePath directory, int limit, Predicate<RelativePath> isShown) {
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view ->
+                    new ReadResult.Found<>(view.appliedIndex(), Deletions.of(view, directory, limit, isShown, scope)));
+        }
     }
 
     /// At most one more than the limit.

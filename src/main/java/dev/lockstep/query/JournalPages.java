@@ -25,7 +25,7 @@ final class JournalPages implements Iterator<JournalLine> {
 
     /// The lines of the commits after one log index and before another, in log order.
     ///
-    /// @param after at least [Catalog.View#journalSince]
+    /// @param after at least [Catalog.View#oldestMoment]
     static Iterable<JournalLine> between(Catalog.View view, long after, long end) {
         return () -> new JournalPages(view, after, end);
     }

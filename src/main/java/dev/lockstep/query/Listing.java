@@ -9,12 +9,26 @@ import org.jspecify.annotations.Nullable;
 /// @param index the log index at which it was read
 /// @param entries in the order of their names
 /// @param deleted paths below it that can be restored, if requested
+/// @param deletedFiles the same paths with their details
 /// @param isWhole false if entries were omitted because there are too many
-public record Listing(String path, long index, List<ListedEntry> entries, List<String> deleted, boolean isWhole) {
+public record Listing(
+        String path,
+        long index,
+        List<ListedEntry> entries,
+        List<String> deleted,
+        List<DeletedFile> deletedFiles,
+        boolean isWhole) {
     public Listing {
         entries = List.copyOf(entries);
         deleted = List.copyOf(deleted);
+        deletedFiles = List.copyOf(deletedFiles);
     }
+
+    /// @param size of its last version, in bytes
+    /// @param time of the deletion; null if unknown
+    /// @param node on which it was deleted
+    public record DeletedFile(
+            String path, long size, @Nullable String time, String node) {}
 
     /// The totals of a directory are null if it has too many entries to count.
     ///

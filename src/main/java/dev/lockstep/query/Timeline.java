@@ -85,7 +85,7 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
         long length = to.toEpochMilli() - from.toEpochMilli();
         Map<NodeId, Run> running = new HashMap<>();
         List<Run> deletions = new ArrayList<>();
-        for (JournalLine line : JournalPages.between(view, view.journalSince(), Long.MAX_VALUE)) {
+        for (JournalLine line : JournalPages.between(view, view.oldestMoment(), Long.MAX_VALUE)) {
             long since = line.by().clockMillis() - from.toEpochMilli();
             if (since < 0 || since >= length || !filter.test(view, line)) {
                 continue;

@@ -392,11 +392,12 @@ final class AfterPowerLoss {
                         .toList(),
                 file.path().name());
         try {
-            if (!undone.keep(new UndoneFiles.Written(
-                    file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null))) {
+            if (!undone.keep(
+                    new UndoneFiles.Written(file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null),
+                    UndoneLines.encode(new Change.Undone(path, item.content(), item.attributes())))) {
                 return false;
             }
-            undone.unsent().add(UndoneLines.encode(new Change.Undone(path, item.content(), item.attributes())));
+
             log.atWarn()
                     .addKeyValue("path", file.path())
                     .log(

@@ -4,6 +4,7 @@ import dev.lockstep.folder.FolderException;
 import dev.lockstep.folder.FolderRoot;
 import dev.lockstep.folder.MountedDisks;
 import dev.lockstep.folder.Stamp;
+import dev.lockstep.index.HistoryNotes;
 import dev.lockstep.index.Inode;
 import dev.lockstep.index.SyncNotes;
 import dev.lockstep.model.Bytes;
@@ -34,6 +35,7 @@ final class FolderAge {
 
     private final FolderRoot root;
     private final SyncNotes notes;
+    private final HistoryNotes history;
     private final String cluster;
     private final NodeId node;
     /// By device. Their notes stay as they are, so that the next start finds them older, too.
@@ -55,6 +57,7 @@ final class FolderAge {
     FolderAge(FolderStores stores, String cluster, NodeId node) {
         this.root = stores.root();
         this.notes = stores.index().notes();
+        this.history = stores.index().historyNotes();
         this.cluster = cluster;
         this.node = node;
     }
@@ -118,6 +121,10 @@ final class FolderAge {
 
     /// The older disks count as current from now on.
     void accept() {
+        if (history.get(HistoryNotes.ERASED) > 0) {
+            // The disks may have brought erased versions back.
+            history.set(HistoryNotes.ERASED, 0);
+        }
         older.keySet().forEach(device -> expect(device, 0));
         older.clear();
     }

@@ -185,10 +185,9 @@ final class LocalChangePolicy implements TurnTaker {
     private Keeping keep(List<Version> versions) {
         try {
             for (Version version : versions) {
-                if (!undone.keep(version.file())) {
+                if (!undone.keep(version.file(), UndoneLines.encode(version.line()))) {
                     return Keeping.CHANGED;
                 }
-                undone.unsent().add(UndoneLines.encode(version.line()));
             }
             return Keeping.DONE;
         } catch (IOException notKept) {

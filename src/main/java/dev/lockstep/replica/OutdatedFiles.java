@@ -78,7 +78,7 @@ final class OutdatedFiles {
     /// @return whether all are read
     boolean read() {
         List<JournalLine> lines =
-                catalog.read(view -> view.journal(Math.max(readIndex, view.journalSince()), LINES_AT_ONCE));
+                catalog.read(view -> view.journal(Math.max(readIndex, view.oldestMoment()), LINES_AT_ONCE));
         for (JournalLine line : lines) {
             readIndex = line.logIndex();
             boolean isOfNow = line.logIndex() > untilIndex && line.by().node().equals(self);

@@ -1,6 +1,7 @@
 package dev.lockstep.retention;
 
 import dev.lockstep.content.Room;
+import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Retention;
 import dev.lockstep.query.LogProgress;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +41,7 @@ public final class HistoryKeeper {
     /// @param age how long ago a time of the wall clock was, in nanoseconds since 1970, whatever the clock shows now
     public HistoryKeeper(
             Redundancy.Sources parts,
+            FolderIndex index,
             LogProgress progress,
             Supplier<Retention> retention,
             InstantSource clock,
@@ -52,6 +53,7 @@ public final class HistoryKeeper {
         this.pruner = new Pruner(
                 parts.catalog(),
                 parts.store(),
+                index,
                 retention,
                 new Pruner.Holds(
                         AwaitedContents.of(parts),
@@ -59,20 +61,23 @@ public final class HistoryKeeper {
                         new LastCopies(parts.self(), parts.servers(), parts.search())),
                 clock,
                 age);
-        // A content past its retention is not copied from nodes that have yet to prune it.
-        this.redundancy = new Redundancy(
-                parts,
-                pruner,
-                millis -> millis != 0
-                        && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
-                                        .compareTo(retention.get().age())
-                                > 0);
+        this.redundancy = new Redundancy(parts, pruner);
         this.pruneAtNanos = parts.clock().getAsLong();
     }
 
     /// The disk space of this node's old contents. Any thread.
     public long bytes() {
         return pruner.bytes();
+    }
+
+    /// Any thread.
+    public HistoryReach reach() {
+        return pruner.reach();
+    }
+
+    /// See [Redundancy#knownErasure]. Any thread.
+    public long knownErasure() {
+        return redundancy.knownErasure();
     }
 
     /// Frees disk space by removing old contents.

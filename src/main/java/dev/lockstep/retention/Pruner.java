@@ -4,6 +4,8 @@ import dev.lockstep.catalog.Catalog;
 import dev.lockstep.content.ContentStore;
 import dev.lockstep.content.OldContent;
 import dev.lockstep.content.Room;
+import dev.lockstep.index.FolderIndex;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.FirstInOrder;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. contents older than the [Retention], by default 30 days;
 /// 2. those of least [RetentionRank], until bytes and count fit the retention; it spares those younger than a minute;
-/// 3. more of them, young ones too, until the history takes at most half of the space that is free without it. It
+/// 3. more of them, young ones too, until the history leaves enough free space ([HistorySpace]). It
 ///    spares the [LastCopies] of each file's last version, unless the log needs their space; a new file waits instead.
 ///
 /// It never removes a content that this node has yet to place. The content of a pending proposal is staged, not
@@ -48,13 +51,12 @@ final class Pruner implements Room.Maker {
     /// While history fills less than this share of its bounds, it accepts copies of all contents.
     private static final double FULL = 0.8;
 
-    /// The share of the disk that stays free while history grows with the folder.
-    private static final long FREE_PART = 5;
-
     private static final Retention EVERYTHING = new Retention(Retention.FOR_EVER, Long.MAX_VALUE, Long.MAX_VALUE);
 
     private final Catalog catalog;
     private final ContentStore store;
+    private final Workspace workspace;
+    private final PrunedVersions pruned;
     private final Supplier<Retention> configured;
     private final AwaitedContents awaited;
     private final OtherHolders otherHolders;
@@ -105,12 +107,15 @@ final class Pruner implements Room.Maker {
     Pruner(
             Catalog catalog,
             ContentStore store,
+            FolderIndex index,
             Supplier<Retention> configured,
             Holds holds,
             InstantSource clock,
             LongFunction<Duration> age) {
         this.catalog = catalog;
         this.store = store;
+        this.workspace = index.workspace();
+        this.pruned = new PrunedVersions(index.historyNotes());
         this.configured = configured;
         this.awaited = holds.awaited();
         this.otherHolders = holds.otherHolders();
@@ -126,6 +131,18 @@ final class Pruner implements Room.Maker {
 
     long bytes() {
         return last.use().bytes();
+    }
+
+    HistoryReach reach() {
+        return catalog.read(view -> pruned.reach(view, clock.millis(), this::isTooOld));
+    }
+
+    /// Whether a version that was superseded at a time, in milliseconds since 1970, is past the retention.
+    boolean isTooOld(long millis) {
+        return millis != 0
+                && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
+                                .compareTo(configured.get().age())
+                        > 0;
     }
 
     // --- removing ---
@@ -147,9 +164,9 @@ final class Pruner implements Room.Maker {
     /// Runs one pass. With 0 bytes this is the regular pruning.
     @Override
     public boolean makeRoom(long bytes) throws IOException {
-        try {
+        try (Workspace.Scope scope = workspace.scope()) {
             return awaited.awaitCatalog()
-                    && (new Pass().run(bytes) || store.room().bytes() >= bytes);
+                    && (new Pass(scope).run(bytes) || store.room().bytes() >= bytes);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return false;
@@ -180,6 +197,7 @@ final class Pruner implements Room.Maker {
     /// One pass over all old contents.
     private final class Pass {
         private final Retention retention = configured.get();
+        private final long begunNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         private Use use = new Use(0, 0);
         /// Contents that would have been removed if they were not so young.
         private Use spared = new Use(0, 0);
@@ -189,6 +207,12 @@ final class Pruner implements Room.Maker {
         private List<Evictable> visited = List.of();
         private final Map<Digest, Boolean> lastCopies = new HashMap<>();
 
+        private final Workspace.Scope scope;
+
+        Pass(Workspace.Scope scope) {
+            this.scope = scope;
+        }
+
         /// @param wantedBytes to be free afterwards, in addition to the space that always stays free
         /// @return whether any content was removed
         boolean run(long wantedBytes) throws IOException {
@@ -197,16 +221,18 @@ final class Pruner implements Room.Maker {
             synchronized (Pruner.this) {
                 boolean keepsAll = isSyncingFailing.getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
-                Retention allowed = allowed();
+                HistorySpace space = new HistorySpace(retention, catalog.read(Catalog.View::largestSize));
+                Retention allowed = space.allowed();
                 Retention kept = keepsAll ? EVERYTHING : allowed;
-                Retention fitting = fitting(wantedBytes);
+                Retention fitting = space.fitting(roomWithoutHistory(), wantedBytes);
                 long leastWorth =
                         use.isWithin(kept) && use.isWithin(fitting) ? last.leastWorth() : shrink(kept, fitting);
                 Retention bounds = new Retention(
                         retention.age(),
                         Math.min(allowed.bytesMax(), fitting.bytesMax()),
-                        Math.min(retention.countMax(), fitting.countMax()));
+                        Math.min(allowed.countMax(), fitting.countMax()));
                 last = new Last(use, bounds, store.room(), leastWorth);
+                pruned.save();
                 return hasRemoved;
             }
         }
@@ -216,7 +242,7 @@ final class Pruner implements Room.Maker {
                     one -> isSettled(one) && age(one).compareTo(ageMax) > 0,
                     one -> new Evictable(one, true, RetentionRank.NONE),
                     one -> {
-                        remove(one.content());
+                        remove(one, HistoryLimit.AGE);
                         return true;
                     });
         }
@@ -225,21 +251,21 @@ final class Pruner implements Room.Maker {
         ///
         /// @return the lowest worth of a content that stays; [Long#MAX_VALUE] if none does
         private long shrink(Retention kept, Retention fitting) throws IOException {
-            WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis()));
+            WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis(), scope));
             long bytesMax = Math.min(kept.bytesMax(), fitting.bytesMax());
             Function<OldContent, Evictable> ranking =
                     one -> new Evictable(one, one.diskBytes() <= bytesMax, worth.of(one.digest()));
             if (!use.isWithin(kept)) {
-                inOrder(_ -> true, ranking, one -> thinOut(one.content(), kept));
+                inOrder(_ -> true, ranking, one -> thinOut(one, kept));
             }
             long[] leastWorth = {Long.MAX_VALUE};
-            inOrder(_ -> true, ranking, one -> {
+            inOrder(this::isEvictable, ranking, one -> {
                 if (use.isWithin(fitting)) {
                     leastWorth[0] = one.worth();
                     return false;
                 }
                 if (!isLastCopy(one) || store.isLogAtRisk()) {
-                    remove(one.content());
+                    remove(one, HistoryLimit.DISK);
                 }
                 return true;
             });
@@ -265,19 +291,20 @@ final class Pruner implements Room.Maker {
         /// A content that is too young counts as removed, so that no content of higher worth is removed in its place.
         ///
         /// @return false if the rest is within the bounds without removing this one
-        private boolean thinOut(OldContent one, Retention bounds) throws IOException {
-            if (new Use(use.count() - spared.count(), use.bytes() - spared.bytes()).isWithin(bounds)) {
+        private boolean thinOut(Evictable one, Retention bounds) throws IOException {
+            Use rest = new Use(use.count() - spared.count(), use.bytes() - spared.bytes());
+            if (rest.isWithin(bounds)) {
                 return false;
             }
-            if (isSettled(one)) {
-                remove(one);
+            if (isSettled(one.content())) {
+                remove(one, rest.bytes() > bounds.bytesMax() ? HistoryLimit.BYTES : HistoryLimit.COUNT);
             } else {
-                spared = spared.with(one.diskBytes());
+                spared = spared.with(one.content().diskBytes());
             }
             return true;
         }
 
-        /// Visits the chosen contents that may be removed, in the order of removal.
+        /// Visits the chosen contents in the order of removal, except those that are still to be placed.
         private void inOrder(
                 Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking, EvictableVisitor visitor)
                 throws IOException {
@@ -295,7 +322,7 @@ final class Pruner implements Room.Maker {
             use = new Use(0, 0);
             store.old().forEach(one -> {
                 use = use.with(one.diskBytes());
-                Evictable candidate = isChosen.test(one) && isEvictable(one) ? ranking.apply(one) : null;
+                Evictable candidate = isChosen.test(one) ? ranking.apply(one) : null;
                 if (candidate != null && (after == null || candidate.compareTo(after) > 0)) {
                     first.add(candidate);
                 }
@@ -318,9 +345,10 @@ final class Pruner implements Room.Maker {
             return part.size() == PART_CONTENTS ? part.getLast() : null;
         }
 
-        private void remove(OldContent one) throws IOException {
-            store.old().remove(one.digest());
-            use = use.without(one);
+        private void remove(Evictable one, HistoryLimit limit) throws IOException {
+            store.old().remove(one.content().digest());
+            pruned.add(one.content(), limit == HistoryLimit.AGE || RetentionRank.isLastOfQuietFile(one.worth()), limit);
+            use = use.without(one.content());
             hasRemoved = true;
         }
 
@@ -328,11 +356,12 @@ final class Pruner implements Room.Maker {
             return age.apply(one.sinceNanos());
         }
 
+        /// As of the start of the pass: a content that has arrived since is not ranked.
         private boolean isSettled(OldContent one) {
-            return age(one).compareTo(FRESH) > 0;
+            return age(one).minus(age.apply(begunNanos)).compareTo(FRESH) > 0;
         }
 
-        /// Whether a content may be removed, unless it is still to be placed. The commit that needs a very new one may
+        /// Whether a content may be removed for free space. The commit that needs a very new one may
         /// not be in the catalog yet.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
@@ -341,29 +370,10 @@ final class Pruner implements Room.Maker {
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }
 
-        private Retention allowed() throws IOException {
-            if (!retention.isAsFolder()) {
-                return retention;
-            }
+        private Room roomWithoutHistory() throws IOException {
             Room room = store.room();
-            long spare = room.bytes() + use.bytes() - room.diskBytes() / FREE_PART;
-            return catalog.read(view -> new Retention(
-                    retention.age(),
-                    Math.max(retention.bytesMax(), Math.min(view.fileBytes(), spare)),
-                    isCountGiven() ? retention.countMax() : Math.max(retention.countMax(), view.entries())));
-        }
-
-        private boolean isCountGiven() {
-            return retention.countMax() != Retention.DEFAULT.countMax();
-        }
-
-        /// History may use half of the space that would be free without it. A content that cannot fit in any case
-        /// is ignored, because removing others for it would be useless.
-        private Retention fitting(long wantedBytes) throws IOException {
-            Room room = store.room();
-            long bytes = room.bytes() + use.bytes();
-            long files = room.files() / 2 + use.count() / 2;
-            return new Retention(retention.age(), (wantedBytes > bytes ? bytes : bytes - wantedBytes) / 2, files);
+            long files = Math.min(room.files(), Long.MAX_VALUE - use.count()) + use.count();
+            return new Room(room.bytes() + use.bytes(), files, room.diskBytes());
         }
     }
 

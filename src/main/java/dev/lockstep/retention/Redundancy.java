@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,7 +55,7 @@ public final class Redundancy {
 
     private final Sources parts;
     private final Pruner pruner;
-    private final LongPredicate isTooOld;
+    private volatile long knownErasure;
     private volatile @Nullable Leaving leaving;
     private volatile Published published = new Published(new Keepers(List.of(), Optional.empty()), HolderCount.UNKNOWN);
     private @Nullable Pass pass;
@@ -77,12 +76,14 @@ public final class Redundancy {
 
     private record Published(Keepers keepers, HolderCount count) {}
 
-    /// @param isTooOld whether a version that was superseded at a time, in milliseconds since 1970, is past its
-    /// retention
-    Redundancy(Sources parts, Pruner pruner, LongPredicate isTooOld) {
+    Redundancy(Sources parts, Pruner pruner) {
         this.parts = parts;
         this.pruner = pruner;
-        this.isTooOld = isTooOld;
+    }
+
+    /// Contents that were erased up to this log index are no longer copied. Any thread.
+    long knownErasure() {
+        return knownErasure;
     }
 
     /// Any thread.
@@ -123,9 +124,14 @@ public final class Redundancy {
     /// @return whether more work is waiting
     boolean round() throws IOException, InterruptedException {
         Keepers keepers = keepers();
+        long erasure = parts.catalog().read(Catalog.View::erasureProgress).dueIndex();
         if (pass == null || !pass.keepers.equals(keepers)) {
             pass = new Pass(keepers, pass == null);
+        } else if (erasure != knownErasure) {
+            // The pass may be waiting to copy erased contents.
+            pass = new Pass(keepers, pass.isAlone);
         }
+        knownErasure = erasure;
         return pass.round();
     }
 
@@ -212,7 +218,7 @@ public final class Redundancy {
                 // behind.
                 latestMillis =
                         Math.max(latestMillis, line.superseded().orElseThrow().clockMillis());
-                if (!isTooOld.test(latestMillis)) {
+                if (!pruner.isTooOld(latestMillis)) {
                     take(line, nowNanos);
                 }
                 last = line;

@@ -2,6 +2,7 @@ package dev.lockstep.retention;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.HistoryRecord;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// The worth of old contents to users. It depends only on the records of the catalog, so nodes that cannot keep
 /// everything keep the same versions.
 ///
-/// The last version before a file was deleted or changed is worth most. Next are the first version of each file,
+/// The last version before a file was deleted or changed is worth most, the more the later that happened: so the
+/// newest mistakes can be undone completely. Next are the last version of a busy file, the first version of each file,
 /// and versions that were current at a round time: midnight is worth more than a full hour. The older the
 /// version, the rounder the time must be, so a file that changes constantly keeps fewer of its older versions.
 /// Unfinished versions are worth least, unless the file has no others.
@@ -25,7 +27,13 @@ final class RetentionRank {
 
     private static final long UNFINISHED = NONE + 1;
     private static final int LAST_VERSION = 2 * Long.SIZE;
+    private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
     private static final int TIME_BITS = 48;
+
+    /// A file is busy if it was saved so many times within the hour up to its last change.
+    private static final int BUSY_SAVES = 5;
+
+    private static final long HOUR_MILLIS = 3_600_000;
 
     private RetentionRank() {}
 
@@ -43,9 +51,14 @@ final class RetentionRank {
         return worth >> TIME_BITS >= LAST_VERSION;
     }
 
+    /// Like [#isLastVersion], but false for a file that is being saved all the time.
+    static boolean isLastOfQuietFile(long worth) {
+        return worth >> TIME_BITS >= LAST_OF_QUIET_FILE;
+    }
+
     /// Like [#of(Catalog.View, Collection, long)], for any number of contents.
-    static WorthTable ofAll(Catalog.View view, long nowMillis) {
-        WorthTable worth = new WorthTable();
+    static WorthTable ofAll(Catalog.View view, long nowMillis, Workspace.Scope scope) {
+        WorthTable worth = new WorthTable(scope);
         rank(view, nowMillis, worth::add);
         return worth;
     }
@@ -55,13 +68,14 @@ final class RetentionRank {
         view.forEachHistory(lines -> {
             int last = last(view, lines);
             Entry live = view.entry(lines.getLast().entry());
+            long ofLast = last < 0 ? NONE : ofLast(lines, last, live != null, nowMillis);
             if (last >= 0
                     && live != null
                     && live.content() instanceof Content.File file
                     && state(lines.get(last)) instanceof Content.File before
                     && before.sizeBytes() < file.sizeBytes()) {
                 // The copy of a growing file holds its earlier versions, too.
-                worth.accept(file.digest(), of(lines.get(last), false, true, nowMillis));
+                worth.accept(file.digest(), ofLast);
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
             long before = NONE;
@@ -69,7 +83,7 @@ final class RetentionRank {
                 HistoryRecord line = lines.get(i);
                 long own = isAnyWhole && line.isUnfinished()
                         ? UNFINISHED
-                        : of(line, i == 0 && last > 0, i == last, nowMillis);
+                        : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
                 // The shorter versions of a grown file are removed with the longest one.
                 before = isGrown(line) ? Math.max(before, own) : own;
                 Digest content = content(line);
@@ -78,6 +92,16 @@ final class RetentionRank {
                 }
             }
         });
+    }
+
+    private static long ofLast(List<HistoryRecord> lines, int last, boolean isLive, long nowMillis) {
+        HistoryRecord.Superseded end = lines.get(last).superseded().orElseThrow();
+        boolean isBusy = isLive
+                && last >= BUSY_SAVES
+                && end.clockMillis() - lines.get(last - BUSY_SAVES).by().clockMillis() < HOUR_MILLIS;
+        return isBusy
+                ? of(lines.get(last), false, true, nowMillis)
+                : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
     }
 
     /// The index of the last version that differs from the file's current one, and is whole if any is.

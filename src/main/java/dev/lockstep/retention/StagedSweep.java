@@ -5,6 +5,7 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.Session;
 import dev.lockstep.content.ContentStore;
+import dev.lockstep.content.CopyLeases;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
@@ -56,6 +57,7 @@ public final class StagedSweep {
     private final FolderReplica replica;
     private final AwaitedContents awaited;
     private final Log cluster;
+    private final CopyLeases.Observer leases;
     /// For how many rounds in a row nobody has claimed a content.
     private Map<Digest, Idle> idle = Map.of();
     /// Contents that were found to be needed, with an entry that needs them. They cause no further search.
@@ -83,6 +85,7 @@ public final class StagedSweep {
         this.replica = parts.replica();
         this.awaited = AwaitedContents.of(parts);
         this.cluster = cluster;
+        this.leases = store.leases().newObserver();
     }
 
     /// Must be called every [#ROUND]; a failure is logged.
@@ -142,7 +145,7 @@ public final class StagedSweep {
         // A reader's copies do not count towards a quorum.
         if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
             for (Digest content : unneeded) {
-                store.leases().end(content, () -> store.stagedToHistory(content));
+                leases.end(content, () -> store.stagedToHistory(content));
             }
         } else {
             unfenced.stream().filter(silent::contains).forEach(this::revoke);
@@ -168,7 +171,7 @@ public final class StagedSweep {
     }
 
     private void age(Set<Digest> unneeded) {
-        Set<Digest> unrenewed = store.leases().observe(unneeded);
+        Set<Digest> unrenewed = leases.observe(unneeded);
         Holders answers = search.claimants(unneeded);
         Holders claimants = search.withoutSilentReaders(answers);
         silentBefore = silent;

@@ -1,22 +1,41 @@
 package dev.lockstep.retention;
 
+import dev.lockstep.index.Codec;
+import dev.lockstep.index.SpillingMap;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Digest;
-/// The [RetentionRank] of all contents that have a record, as a hash table of numbers: 4 MB for the 100,000 records
-/// that the catalog keeps. A key is the first 63 bits of a digest; contents that share them get the higher worth.
+import java.util.Objects;
 
+/// The [RetentionRank] of all contents that have a record, as a hash table of numbers: 4 MB at most. Further
+/// contents spill to the disk. A key is the first 63 bits of a digest; contents that share them get the higher worth.
 final class WorthTable {
+    static final int HEAP_CONTENTS_MAX = 190_000;
+
+    private final SpillingMap<Long, Long> further;
     private long[] keys = new long[1 << 6];
     private long[] values = new long[keys.length];
     private int size;
 
+    WorthTable(Workspace.Scope scope) {
+        further = scope.map(Codec.NUMBER, Codec.NUMBER);
+    }
+
     /// Raises the worth of a content.
     void add(Digest content, long worth) {
-        add(key(content), worth);
+        long key = key(content);
+        if (size < HEAP_CONTENTS_MAX || keys[slot(key)] != 0) {
+            add(key, worth);
+        } else {
+            further.merge(key, worth, Math::max);
+        }
     }
 
     /// @return [RetentionRank#NONE] for a content without a record
     long of(Digest content) {
-        return values[slot(key(content))];
+        int slot = slot(key(content));
+        return keys[slot] != 0
+                ? values[slot]
+                : Objects.requireNonNullElse(further.get(key(content)), RetentionRank.NONE);
     }
 
     private void add(long key, long worth) {
@@ -51,8 +70,8 @@ final class WorthTable {
         return slot;
     }
 
-    /// Never 0. The first byte of a digest names its algorithm.
+    /// Never 0.
     private static long key(Digest content) {
-        return content.bytes().buffer().getLong(1) | 1;
+        return content.shortKey() | 1;
     }
 }

@@ -1,6 +1,10 @@
 package dev.lockstep.rewind;
 
 import dev.lockstep.catalog.Catalog;
+import dev.lockstep.index.Codec;
+import dev.lockstep.index.Cursor;
+import dev.lockstep.index.SpillingSet;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.EntryId;
@@ -26,23 +30,21 @@ final class Rewind {
     /// Further entries that wait for others are considered once these have moved.
     private static final int BLOCKERS_MAX = 20_000;
 
-    private static final byte MOVING = 0;
-    private static final byte FILLING = 1;
-    private static final byte SETTLED = 2;
-
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
-    private final long[] entries;
-    /// By entry.
-    private final byte[] states;
+
+    /// The entries that are not settled: those that only lack their content, and the others.
+    private final SpillingSet<EntryId> filling;
+
+    private final SpillingSet<EntryId> moving;
 
     private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
     /// Entries that were moved aside, or could not be.
     private final Set<EntryId> aside = new HashSet<>();
     private final Set<EntryId> returned = new HashSet<>();
-    private int next;
+    private Cursor<EntryId> pass;
     private int settled;
     private int leftCount;
     private boolean isFilling;
@@ -51,20 +53,21 @@ final class Rewind {
 
     /// @param then the earlier tree
     /// @param planned the tree when the rewind was planned
-    /// @param entries the ids of the entries to return
-    Rewind(Catalog.View then, Catalog.View planned, long[] entries) {
+    /// @param entries the ids of the entries to return; the rewind empties the set
+    Rewind(Catalog.View then, Catalog.View planned, SpillingSet<EntryId> entries, Workspace.Scope scope) {
         this.then = then;
         this.planned = planned;
         this.atPlan = new Counterparts(then, planned);
-        this.entries = entries;
-        this.states = new byte[entries.length];
+        this.moving = entries;
+        this.filling = scope.set(Codec.ENTRY);
+        this.pass = entries.cursor();
     }
 
     /// One proposal.
     ///
-    /// @param item position of the entry; -1 for several
+    /// @param item the entry that it returns; null if it only resolves a deadlock
     /// @param content the bytes that the change needs, if it needs any
-    record Reversal(int item, Change.Conditional change, Optional<Content.File> content) {
+    record Reversal(@Nullable EntryId item, Change.Conditional change, Optional<Content.File> content) {
         /// The size of the content if it travels in the proposal.
         long inlineBytes() {
             return content.map(Content.File::sizeBytes)
@@ -104,18 +107,15 @@ final class Rewind {
         List<Reversal> steps = new ArrayList<>();
         while (true) {
             long bytes = 0;
-            while (next < entries.length && steps.size() < limit && bytes < BYTES_MAX) {
-                if (states[next] == (isFilling ? FILLING : MOVING)) {
-                    Optional<Reversal> step = step(rules, now, next);
-                    step.ifPresent(steps::add);
-                    bytes += step.map(Reversal::inlineBytes).orElse(0L);
-                }
-                next++;
+            while (pass.hasNext() && steps.size() < limit && bytes < BYTES_MAX) {
+                Optional<Reversal> step = step(rules, now, pass.next());
+                step.ifPresent(steps::add);
+                bytes += step.map(Reversal::inlineBytes).orElse(0L);
             }
             if (!steps.isEmpty()) {
                 return steps;
             }
-            next = 0;
+            pass = moving.cursor();
             if (isProgress) {
                 // Entries may have been in the way of others.
                 isProgress = false;
@@ -125,10 +125,12 @@ final class Rewind {
                 Optional<Change.Conditional> wayOut = wayOut(rules);
                 if (wayOut.isPresent()) {
                     blockers.clear();
-                    return List.of(new Reversal(-1, wayOut.get(), Optional.empty()));
+                    return List.of(new Reversal(null, wayOut.get(), Optional.empty()));
                 }
                 isFilling = true;
+                pass = filling.cursor();
             } else {
+                pass = filling.cursor();
                 return returning(rules);
             }
         }
@@ -139,23 +141,23 @@ final class Rewind {
         return aside.stream()
                 .filter(returned::add)
                 .flatMap(id -> rules.back(id).stream())
-                .map(change -> new Reversal(-1, change, Optional.empty()))
+                .map(change -> new Reversal(null, change, Optional.empty()))
                 .toList();
     }
 
-    private Optional<Reversal> step(RewindRules rules, Catalog.View now, int item) {
-        EntryId id = new EntryId(entries[item]);
-        switch (rules.next(id)) {
+    private Optional<Reversal> step(RewindRules rules, Catalog.View now, EntryId item) {
+        switch (rules.next(item)) {
             case Next.Done() -> settle(item);
             case Next.Stays(String reason) -> leave(item, now, reason);
             case Next.Waits(@Nullable EntryId blocker, String _) -> {
                 if (blocker != null && blockers.size() < BLOCKERS_MAX) {
-                    blockers.put(id, blocker);
+                    blockers.put(item, blocker);
                 }
             }
             case Next.Proceed step -> {
                 if (step.content().isPresent() && !isFilling) {
-                    states[item] = FILLING;
+                    moving.remove(item);
+                    filling.add(item);
                     return Optional.empty();
                 }
                 return Optional.of(new Reversal(item, step.change(), step.content()));
@@ -195,8 +197,7 @@ final class Rewind {
 
     void accepted(Reversal step) {
         isProgress = true;
-        boolean isLast = step.item() >= 0 && !(step.change().first() instanceof Change.Move);
-        if (isLast) {
+        if (step.item() != null && !(step.change().first() instanceof Change.Move)) {
             settle(step.item());
         }
     }
@@ -208,21 +209,22 @@ final class Rewind {
 
     /// The change cannot be made.
     void refused(Reversal step, String reason) {
-        if (step.item() >= 0) {
+        if (step.item() != null) {
             leave(step.item(), step.paths().getFirst(), reason);
         }
     }
 
-    private void settle(int item) {
-        states[item] = SETTLED;
+    private void settle(EntryId item) {
+        moving.remove(item);
+        filling.remove(item);
         settled++;
     }
 
-    private void leave(int item, Catalog.View now, String reason) {
-        leave(item, path(now, new EntryId(entries[item])), reason);
+    private void leave(EntryId item, Catalog.View now, String reason) {
+        leave(item, path(now, item), reason);
     }
 
-    private void leave(int item, RelativePath path, String reason) {
+    private void leave(EntryId item, RelativePath path, String reason) {
         settle(item);
         leftCount++;
         if (left.size() < RewindResult.Made.LEFT_MAX) {
@@ -233,9 +235,10 @@ final class Rewind {
     /// Gives up the remaining entries.
     void leaveRest(Catalog.View now) {
         RewindRules rules = new RewindRules(then, planned, now, atPlan);
-        for (int item = 0; item < entries.length; item++) {
-            if (states[item] != SETTLED) {
-                switch (rules.next(new EntryId(entries[item]))) {
+        for (Cursor<EntryId> rest : List.of(moving.cursor(), filling.cursor())) {
+            while (rest.hasNext()) {
+                EntryId item = rest.next();
+                switch (rules.next(item)) {
                     case Next.Done() -> settle(item);
                     case Next.Stays(String reason) -> leave(item, now, reason);
                     case Next.Waits(@Nullable EntryId _, String reason) -> leave(item, now, reason);

@@ -33,7 +33,7 @@ public record RewindPlan(
         MOVED,
         /// Created since then.
         GONE,
-        /// No node that answers has the old content.
+        /// No node that answers has the old content, or the journal no longer says which one it was.
         LOST,
         /// Changed by the node, and later by another one.
         DISPUTED

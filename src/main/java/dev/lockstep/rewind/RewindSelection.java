@@ -2,15 +2,19 @@ package dev.lockstep.rewind;
 
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.CatalogAsOf;
+import dev.lockstep.index.Cursor;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
 import dev.lockstep.model.RelativePath;
+import dev.lockstep.model.Revision;
 import dev.lockstep.rewind.RewindPlan.Fate;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the entries that a rewind returns to their earlier state, and counts them. One thread.
@@ -45,37 +49,35 @@ final class RewindSelection {
         return count;
     }
 
-    long[] entries(Needed needed) throws IOException {
-        // The selected ids overwrite those that were read.
-        long[] selected = past.changed();
-        int size = 0;
-        for (long id : selected) {
-            if (select(new EntryId(id), needed)) {
-                selected[size++] = id;
+    /// @param selected receives the entries to return
+    void select(Consumer<EntryId> selected, Needed needed) throws IOException {
+        for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
+            Map.Entry<EntryId, Revision> one = changed.next();
+            if (one.getValue().logIndex() <= wish.now().orElse(Long.MAX_VALUE) && select(one.getKey(), needed)) {
+                selected.accept(one.getKey());
             }
         }
-        for (long id : past.disputed()) {
-            Entry entry = planned.entry(new EntryId(id));
-            if (entry != null && isWanted(null, planned.path(entry.id()), entry)) {
-                boolean _ = dispute(entry);
+        past.disputed().forEachRemaining(id -> {
+            Entry entry = planned.entry(id);
+            if (entry != null && isWanted(null, planned.path(id), entry)) {
+                boolean _ = skip(Fate.DISPUTED, entry);
             }
-        }
-        return Arrays.copyOf(selected, size);
+        });
     }
 
     private boolean select(EntryId id, Needed needed) throws IOException {
         Entry earlier = then.entry(id);
         Entry seen = planned.entry(id);
-        if (past.changedAt(id) > wish.now().orElse(Long.MAX_VALUE)) {
-            return false;
-        }
+
         if (earlier == null) {
             return seen != null
                     && !wish.keepsNew()
                     && !wish.isDeletedOnly()
                     && !atPlan.isSuccessor(seen)
                     && isWanted(null, planned.path(id), seen)
-                    && count(Fate.GONE, id, seen, planned);
+                    && (past.mayLackFileAt(Objects.requireNonNull(planned.path(id)))
+                            ? skip(Fate.LOST, seen)
+                            : count(Fate.GONE, id, seen, planned));
         }
         Optional<Entry> successor = seen == null ? atPlan.successor(earlier) : Optional.of(seen);
         boolean isAlike =
@@ -86,13 +88,17 @@ final class RewindSelection {
         Fate kind = successor.isEmpty() ? Fate.BACK : isAlike ? Fate.MOVED : Fate.OLDER;
         boolean isUnchanged = isAlike && isSamePlace;
         if (kind == Fate.BACK && isTaken(earlier)) {
-            return isWanted(then.path(id), null, earlier) && dispute(earlier);
+            return isWanted(then.path(id), null, earlier) && skip(Fate.DISPUTED, earlier);
         }
         if (isUnchanged
                 || (wish.isDeletedOnly() && kind != Fate.BACK)
                 || (seen == null && planned.isReleased(id))
                 || !isWanted(then.path(id), planned.path(id), earlier)) {
             return false;
+        }
+        // A file that was deleted or moved is more useful with a later version than not at all.
+        if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
+            return skip(Fate.LOST, earlier);
         }
         long before = successor.map(RewindSelection::bytes).orElse(0L);
         count.grow(bytes(earlier) - before);
@@ -120,12 +126,14 @@ final class RewindSelection {
                 || !earlier.parent().equals(entry.parent());
     }
 
+    /// Counts an entry that stays as it is.
+    ///
     /// @return false
-    private boolean dispute(Entry entry) {
+    private boolean skip(Fate kind, Entry entry) {
         RelativePath path = planned.path(entry.id());
         RelativePath shown = path == null ? then.path(entry.id()) : path;
-        count.add(Fate.DISPUTED, entry.content().isDirectory());
-        count.show(Fate.DISPUTED, String.valueOf(shown));
+        count.add(kind, entry.content().isDirectory());
+        count.show(kind, String.valueOf(shown));
         return false;
     }
 

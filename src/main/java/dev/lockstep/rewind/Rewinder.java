@@ -7,14 +7,17 @@ import dev.lockstep.content.ContentStore;
 import dev.lockstep.edit.ContentPreparation;
 import dev.lockstep.edit.Edits;
 import dev.lockstep.edit.Prepared;
+import dev.lockstep.index.Codec;
+import dev.lockstep.index.SpillingSet;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.EntryId;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.query.Changes;
-import dev.lockstep.query.PastTreeBudget;
 import dev.lockstep.query.ReadPoint;
 import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.RewindPlan.Fate;
@@ -36,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +74,7 @@ public final class Rewinder {
     private final FolderReplica replica;
     private final ContentPreparation contents;
     private final BooleanSupplier readsLastChange;
-    private final PastTreeBudget budget;
+    private final Workspace workspace;
     private final Semaphore running = new Semaphore(1);
 
     /// @param readsLastChange whether all members can read [dev.lockstep.model.Change.Expected#changed] now
@@ -81,8 +85,8 @@ public final class Rewinder {
             FolderReplica replica,
             Edits edits,
             BooleanSupplier readsLastChange,
-            PastTreeBudget budget) {
-        this.budget = budget;
+            Workspace workspace) {
+        this.workspace = workspace;
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
@@ -113,12 +117,13 @@ public final class Rewinder {
     }
 
     public RewindResult plan(Wish wish) throws IOException, InterruptedException {
-        return with(wish, (past, planned, now) -> {
+        return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
-            long[] entries = selection.entries(lost::add);
+            AtomicBoolean isAnySelected = new AtomicBoolean();
+            selection.select(_ -> isAnySelected.set(true), lost::add);
             lost.check();
-            if (entries.length == 0 && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
+            if (!isAnySelected.get() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
                 return new RewindResult.Missing("nothing is known of " + wish.path());
             }
             return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
@@ -131,7 +136,7 @@ public final class Rewinder {
 
     private static Optional<JournalLine> last(Catalog.View view, long logIndex) {
         // A commit may have no lines.
-        for (long since = logIndex - 1; since >= Math.max(view.journalSince(), logIndex - 100); since--) {
+        for (long since = logIndex - 1; since >= Math.max(view.oldestMoment(), logIndex - 100); since--) {
             List<JournalLine> lines = view.journal(since, 1);
             if (!lines.isEmpty() && lines.getFirst().logIndex() <= logIndex) {
                 return Optional.of(lines.getLast());
@@ -144,17 +149,20 @@ public final class Rewinder {
     ///
     /// @param person who asked for it, for the journal
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
-        return with(wish, (past, planned, now) -> {
+        return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
-            long[] entries = selection.entries((kind, content, path) -> {});
-            return new Run(new Rewind(past.view(), planned, entries), entries.length, person, progress).make(now);
+            SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
+            selection.select(entries::add, (_, _, _) -> {});
+            int total = Math.toIntExact(entries.size());
+            return new Run(new Rewind(past.view(), planned, entries, scope), total, person, progress).make(now);
         });
     }
 
     /// Works with the trees of the two moments.
     @FunctionalInterface
     private interface Work {
-        RewindResult with(CatalogAsOf past, Catalog.View planned, long now) throws IOException, InterruptedException;
+        RewindResult with(CatalogAsOf past, Catalog.View planned, long now, Workspace.Scope scope)
+                throws IOException, InterruptedException;
     }
 
     private RewindResult with(Wish wish, Work work) throws IOException, InterruptedException {
@@ -194,19 +202,18 @@ public final class Rewinder {
 
     private RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
         long now = wish.now().orElse(view.appliedIndex());
-        if (wish.to() < view.journalSince()) {
-            return new RewindResult.Gone(Changes.unknown(view));
+        long oldest = wish.node() == null ? view.oldestMoment() : view.journalSince();
+        if (wish.to() < oldest) {
+            return new RewindResult.Gone(Changes.unknown(oldest));
         }
         if (now > view.appliedIndex() || wish.to() > now) {
             return new RewindResult.Missing("the log has not reached index " + Math.max(now, wish.to()) + " yet");
         }
-        try (PastTreeBudget.Allowance memory = budget.reserve(view, wish.to(), now)) {
-            if (memory.refusal().isPresent()) {
-                return new RewindResult.Refused(memory.refusal().get());
-            }
-            Catalog.View planned =
-                    now == view.appliedIndex() ? view : view.before(now, null).view();
-            return work.with(view.before(wish.to(), wish.node()), planned, now);
+        try (Workspace.Scope scope = workspace.scope()) {
+            Catalog.View planned = now == view.appliedIndex()
+                    ? view
+                    : view.before(now, null, scope).view();
+            return work.with(view.before(wish.to(), wish.node(), scope), planned, now, scope);
         }
     }
 
@@ -235,7 +242,7 @@ public final class Rewinder {
         private void check() throws IOException {
             List<Needed> elsewhere = new ArrayList<>();
             for (Needed one : needed) {
-                if (!store.has(one.content().digest())) {
+                if (!store.stands(one.content().digest())) {
                     elsewhere.add(one);
                 }
             }

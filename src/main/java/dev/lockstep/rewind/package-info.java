@@ -1,7 +1,7 @@
 /// Returns a directory or the whole folder to an earlier moment. In: a path and a log index. Out: a plan, then
 /// ordinary new revisions, so that a rewind can itself be undone.
 ///
-/// May use `catalog`, `content`, `edit`, `query`, `replica` and `transfer`.
+/// May use `catalog`, `content`, `edit`, `index`, `query`, `replica` and `transfer`.
 @NullMarked
 package dev.lockstep.rewind;
 

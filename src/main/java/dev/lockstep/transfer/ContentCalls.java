@@ -186,6 +186,7 @@ final class ContentCalls {
     }
 
     private Bytes serveStage(Wire.Stage stage) throws IOException {
+        store.leases().renew(Transfer.content(stage).digest());
         if (store.growing().has(Transfer.content(stage), Transfer.path(stage).orElse(RelativePath.ROOT))) {
             return stageAnswer(stage, true);
         }

@@ -66,6 +66,12 @@ final class OpenApiIT {
             200 GET /v1/timeline/
             200 POST /v1/rewind/d {"to":BEGINNING}
             200 POST /v1/rewind/d {"to":BEGINNING,"plan":false}
+            200 GET /v1/usage/d
+            404 GET /v1/usage/none
+            200 POST /v1/erase/d/moved {}
+            404 POST /v1/erase/none {}
+            200 POST /v1/erase/d/file {"now":BEGINNING,"plan":false}
+            200 GET /v1/journal/?what=erased
             200 GET /v1/cluster
             200 GET /v1/status
             200 GET /v1/room

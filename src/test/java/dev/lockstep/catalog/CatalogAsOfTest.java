@@ -3,6 +3,9 @@ package dev.lockstep.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.effort.Effort;
+import dev.lockstep.index.Cursor;
+import dev.lockstep.index.MemoryIndexStore;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
@@ -42,7 +45,8 @@ final class CatalogAsOfTest {
             Map<RelativePath, Entry> expected = trees.get(since);
             long index = since;
             catalog.read(view -> {
-                Catalog.View then = view.before(index, null).view();
+                Catalog.View then =
+                        view.before(index, null, MemoryIndexStore.scope()).view();
                 assertThat(tree(then)).as("at %s", index).isEqualTo(expected);
                 expected.forEach((path, entry) -> {
                     assertThat(then.entry(entry.id())).isEqualTo(entry);
@@ -61,7 +65,7 @@ final class CatalogAsOfTest {
     @Test
     void earlierDirectoryOfSeveralPartsIsListedInOrder() {
         Scene scene = new Scene();
-        int files = CatalogAsOf.CHILDREN_PART + 400;
+        int files = (Workspace.SCOPE_MEMORY_MAX / 200 + 3) * 200;
         for (int first = 0; first < files; first += 200) {
             scene.propose(
                     Scene.NODE1,
@@ -79,7 +83,8 @@ final class CatalogAsOfTest {
         }
 
         scene.catalog.read(view -> {
-            Catalog.View then = view.before(since, null).view();
+            Catalog.View then =
+                    view.before(since, null, MemoryIndexStore.scope()).view();
             assertThat(then.children(EntryId.ROOT, files + 1)).isEqualTo(all);
             assertThat(then.children(EntryId.ROOT, all.get(197).name(), 3)).isEqualTo(all.subList(198, 201));
             return true;
@@ -106,16 +111,16 @@ final class CatalogAsOfTest {
         scene.propose(Scene.NODE2, scene.create("new", "text"));
 
         scene.catalog.read(view -> {
-            CatalogAsOf past = view.before(since, Scene.NODE2);
+            CatalogAsOf past = view.before(since, Scene.NODE2, MemoryIndexStore.scope());
             assertThat(content(past, "kept")).isEqualTo(Scene.content("later"));
             assertThat(content(past, "edited")).isEqualTo(Scene.content("by node 1"));
             assertThat(content(past, "disputed")).isEqualTo(Scene.content("by node 1"));
             assertThat(content(past, "d/deleted")).isEqualTo(Scene.content("text"));
             assertThat(past.view().path(directory)).isEqualTo(RelativePath.of("d"));
             assertThat(past.view().find(RelativePath.of("new"))).isEmpty();
-            assertThat(past.disputed())
-                    .containsExactly(scene.at("disputed").id().value());
-            assertThat(past.changed()).hasSize(4);
+            assertThat(all(past.disputed()))
+                    .containsExactly(scene.at("disputed").id());
+            assertThat(all(past.changed())).hasSize(4);
             return true;
         });
     }
@@ -142,5 +147,11 @@ final class CatalogAsOfTest {
             });
         }
         return tree;
+    }
+
+    private static <T> List<T> all(Cursor<T> cursor) {
+        List<T> all = new ArrayList<>();
+        cursor.forEachRemaining(all::add);
+        return all;
     }
 }

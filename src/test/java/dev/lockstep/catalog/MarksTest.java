@@ -2,6 +2,7 @@ package dev.lockstep.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.index.MemoryIndexStore;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
@@ -112,8 +113,9 @@ final class MarksTest {
         assertThat(scene.catalog.<List<HistoryRecord>>read(view -> view.history(RelativePath.of("no/such"), 9)))
                 .hasSize(1);
         assertThat(restored()).isEqualTo(Scene.content("one"));
-        assertThat(scene.catalog.<Optional<Entry>>walk(
-                        view -> view.before(moment, null).view().find(F)))
+        assertThat(scene.catalog.<Optional<Entry>>walk(view -> view.before(moment, null, MemoryIndexStore.scope())
+                        .view()
+                        .find(F)))
                 .contains(old);
     }
 

@@ -67,6 +67,11 @@ final class CatchUpTest {
         private CompletableFuture<Long> committed = new CompletableFuture<>();
 
         @Override
+        public boolean discardUpTo(long logIndex) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Long> readIndex() {
             return committed;
         }

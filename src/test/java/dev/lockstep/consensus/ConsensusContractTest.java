@@ -378,6 +378,30 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.state(two).installed()).isEqualTo(1);
     }
 
+    @Test
+    void idleLogIsDiscardedOnRequestAndTheClusterContinues() throws IOException {
+        Member away = followers().getFirst();
+        cluster.stop(away);
+        Member here = leaderAmongRunning(away);
+        long secret = proposeUntilCommitted(here, "secret");
+        List<Member> running = cluster.founders().stream()
+                .filter(member -> !member.equals(away))
+                .toList();
+        awaitSame(running.toArray(Member[]::new));
+        for (Member member : running) {
+            cluster.await(
+                    "the log of " + member + " is discarded",
+                    () -> cluster.log(member).discardUpTo(secret));
+            assertThat(cluster.firstKeptIndex(member)).isGreaterThan(secret);
+        }
+        cluster.stop(here);
+        cluster.start(here);
+        cluster.start(away);
+        proposeUntilCommitted(away, "afterwards");
+        awaitSame(one, two, three);
+        assertThat(cluster.state(away).installed()).isEqualTo(1);
+    }
+
     /// A finished snapshot counts with the next entry.
     private void awaitCut(Member member, Member writer) {
         cluster.await("the log of " + member + " is cut", () -> {

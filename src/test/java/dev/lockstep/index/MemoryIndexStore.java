@@ -71,4 +71,9 @@ public final class MemoryIndexStore implements IndexStore {
 
     @Override
     public void close() {}
+
+    /// Temporary collections that spill into memory.
+    public static Workspace.Scope scope() {
+        return new Workspace(new MemoryIndexStore()).scope();
+    }
 }

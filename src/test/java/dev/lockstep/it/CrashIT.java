@@ -119,9 +119,9 @@ final class CrashIT {
         }
     }
 
-    /// The process ends at a fail point; the same command brings it back.
+    /// The process ends at a fail point; the same command brings it back. [EraseIT] has the points of an erasure.
     @ParameterizedTest
-    @EnumSource(FailPoint.class)
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "ERASING_.*")
     void killAtFailPointLosesNothing(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
@@ -164,7 +164,7 @@ final class CrashIT {
     }
 
     /// Makes a node die at each point as soon as the directory has a file of its name.
-    private static List<String> armed(Path triggers) {
+    static List<String> armed(Path triggers) {
         return List.of(Stream.of(FailPoint.values())
                 .map(point -> point + "=panic-if:" + triggers)
                 .collect(Collectors.joining(",", "-Dlockstep.failpoints=", "")));

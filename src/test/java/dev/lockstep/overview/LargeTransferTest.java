@@ -40,7 +40,18 @@ final class LargeTransferTest {
                 member("web2", true, incoming("film", "film.mov", 20)),
                 member("vault", false, incoming("film", "film.mov", 30)));
         assertThat(LargeTransfer.of(new ClusterFacts(
-                        "web1", 0, "/srv/shared", 1, 1, 0, 0, List.of(), members, Optional.empty(), Set.of())))
+                        "web1",
+                        0,
+                        "/srv/shared",
+                        1,
+                        1,
+                        0,
+                        0,
+                        List.of(),
+                        members,
+                        Optional.empty(),
+                        Set.of(),
+                        List.of())))
                 .containsExactly(
                         new LargeTransfer(
                                 "film.mov",

@@ -37,7 +37,7 @@ final class OfferedPlaceTest {
 
     private static List<OfferedPlace> offeredTo(String node) {
         return OfferedPlace.of(new ClusterFacts(
-                node, 0, "/srv/shared", 0, 0, 0, 0, List.of(), MEMBERS, Optional.of("witness"), Set.of()));
+                node, 0, "/srv/shared", 0, 0, 0, 0, List.of(), MEMBERS, Optional.of("witness"), Set.of(), List.of()));
     }
 
     @Test

@@ -154,10 +154,15 @@ final class VerdictTest {
                             case LONG -> Long.valueOf(number);
                             case BOOLEAN -> Boolean.valueOf(number > 0);
                             case MESSAGE ->
-                                Wire.NodeReport.CatchingUp.newBuilder()
-                                        .setFilesTotal(number)
-                                        .setSecondsLeft(number - 1)
-                                        .build();
+                                field.getName().equals("reach")
+                                        ? Wire.NodeReport.Reach.newBuilder()
+                                                .setCompleteSince(number)
+                                                .setPrunedEarlyBy(number > 0 ? "disk" : "")
+                                                .build()
+                                        : Wire.NodeReport.CatchingUp.newBuilder()
+                                                .setFilesTotal(number)
+                                                .setSecondsLeft(number - 1)
+                                                .build();
                             default -> number > 0 ? "text" : "";
                         });
             }
@@ -203,7 +208,8 @@ final class VerdictTest {
                 misfits,
                 members,
                 Optional.empty(),
-                readers);
+                readers,
+                List.of());
     }
 
     private Verdict verdict() {

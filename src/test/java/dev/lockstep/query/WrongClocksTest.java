@@ -2,6 +2,7 @@ package dev.lockstep.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.index.MemoryIndexStore;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.retention.Edited;
@@ -24,7 +25,8 @@ final class WrongClocksTest {
     }
 
     private List<Deletions.Deletion> deletions(int limit) {
-        return edited.catalog.walk(view -> Deletions.of(view, RelativePath.ROOT, limit, path -> true));
+        return edited.catalog.walk(
+                view -> Deletions.of(view, RelativePath.ROOT, limit, path -> true, MemoryIndexStore.scope()));
     }
 
     @Test

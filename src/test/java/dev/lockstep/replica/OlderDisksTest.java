@@ -2,7 +2,6 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.index.FolderIndex;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Entry;
 import java.io.IOException;
@@ -235,7 +234,6 @@ final class OlderDisksTest {
     void olderFolderWithoutAnIndexBringsNothingBack() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
-        solo.index = new FolderIndex(solo.records);
 
         solo.start();
 

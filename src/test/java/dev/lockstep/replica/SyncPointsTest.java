@@ -126,7 +126,7 @@ final class SyncPointsTest {
         inline.add(digest, bytes, 1);
         inline.placed(digest, solo.index.byContent(digest, 1).getFirst().inode());
         DirtySet dirty = new DirtySet();
-        HeapBounds bounds = new HeapBounds(solo.index.openWorkspace(), 8192, 8192);
+        HeapBounds bounds = new HeapBounds(solo.index.workspace(), 8192, 8192);
         Observation observation = new Observation(solo.index, dirty.files(), bounds);
         Backlog backlog = new Backlog(solo.catalog, solo.index, observation, dirty, System::nanoTime);
         backlog.found(new Differences.Page(List.of(), List.of(), List.of(), true));

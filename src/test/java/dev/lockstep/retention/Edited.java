@@ -3,7 +3,9 @@ package dev.lockstep.retention;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.catalog.HistoryCommand;
 import dev.lockstep.catalog.MemoryStore;
+import dev.lockstep.catalog.Result;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -31,14 +33,22 @@ public final class Edited {
     /// The node that proposes the next changes.
     public NodeId node = new NodeId("node1");
 
-    public final Catalog catalog = new Catalog(new MemoryStore());
+    public final Catalog catalog;
     private final Map<NodeId, Long> operations = new HashMap<>();
+
+    public Edited() {
+        this(new Catalog(new MemoryStore()));
+    }
+
+    public Edited(Catalog catalog) {
+        this.catalog = catalog;
+    }
 
     static Bytes bytes(String text) {
         return Bytes.utf8(text);
     }
 
-    static Digest digest(String text) {
+    public static Digest digest(String text) {
         return Digest.of(bytes(text));
     }
 
@@ -79,6 +89,24 @@ public final class Edited {
     public void delete(String name, long atMillis) {
         Entry entry = at(name).orElseThrow();
         commit(new Change.Delete(entry.id(), entry.revision(), entryPath(name)), atMillis);
+    }
+
+    public void move(String from, String to, long atMillis) {
+        commit(
+                new Change.Move(
+                        List.of(new Change.Relocation(at(from).orElseThrow().id(), entryPath(to)))),
+                atMillis);
+    }
+
+    public void apply(HistoryCommand command) {
+        Assertions.assertThat(catalog.apply(catalog.appliedIndex() + 1, command.encode())
+                        .result())
+                .isEqualTo(Result.APPLIED);
+    }
+
+    public void beginPeriod() {
+        apply(catalog.<HistoryCommand>read(
+                view -> new HistoryCommand.BeginPeriod(view.peaks().period() + 1, 0, view.largestSize())));
     }
 
     private void commit(Change change, long atMillis) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PrunerTest {
     private static final Retention ALL = new Retention(Duration.ofDays(1), 1L << 40, 1_000);
     private static final int BLOCK = 4096;
+    private static final Retention LOW_FLOOR = new Retention(Duration.ofDays(1), 2 * BLOCK, 2, true, true);
     /// When what was just written is neither fresh nor old.
     private static final Duration SOON = Duration.ofMinutes(10);
 
@@ -89,6 +90,7 @@ final class PrunerTest {
         Pruner pruner = new Pruner(
                 edited.catalog,
                 store,
+                new FolderIndex(index),
                 () -> retention,
                 new Pruner.Holds(
                         new AwaitedContents(edited.catalog, store.inFolder(), () -> compared),
@@ -175,6 +177,25 @@ final class PrunerTest {
         disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
         pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
         assertThat(kept("log", 50)).hasSize(50);
+        assertThat(kept("contract", 1)).containsExactly(0);
+    }
+
+    /// After a restart it is not known whether young versions were placed, so not even a full disk removes them.
+    @Test
+    void youngVersionsFromBeforeARestartDoNotPushOutADeletedFile() throws IOException {
+        change("contract", 0);
+        delete("contract", 0);
+        change("log", 50);
+        later = Duration.ofSeconds(10);
+        disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
+        store = new ContentStore(
+                disk.root(),
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(index),
+                () -> Instant.now().plus(later));
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
         assertThat(kept("contract", 1)).containsExactly(0);
     }
 
@@ -300,17 +321,66 @@ final class PrunerTest {
     }
 
     @Test
-    void historyIsAsLargeAsTheFolderWhileAFifthOfTheDiskStaysFree() throws IOException {
+    void historyMayExceedItsFloorByTheSizeOfTheFolder() throws IOException {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
-        Retention asFolder = new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true);
-        pruner(asFolder).makeRoom(0);
-        assertThat(kept("log", 20)).hasSize(9);
+        pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).makeRoom(0);
+        // The floor, the folder, and a last block for each of its two files.
+        assertThat(kept("log", 20)).hasSize(2 + 9 + 2);
+    }
 
-        Files.write(directory.resolve("state/other"), new byte[80 * BLOCK]);
+    private void deleteWholeFolder(int files) throws IOException {
+        for (int i = 0; i < files; i++) {
+            change("file" + i, 0);
+        }
+        for (int i = 0; i < files; i++) {
+            delete("file" + i, 0);
+        }
+    }
+
+    @Test
+    void deletedFolderIsKeptAlthoughItFilledMostOfTheDisk() throws IOException {
+        deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
-        pruner(asFolder).makeRoom(0);
-        assertThat(kept("log", 20)).hasSize(2);
+        Pruner pruner = pruner(LOW_FLOOR);
+        pruner.makeRoom(0);
+        assertThat(pruner.count()).isEqualTo(80);
+        assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
+    }
+
+    @Test
+    void deletedFolderIsPrunedToKeepATenthOfTheDiskFree() throws IOException {
+        deleteWholeFolder(80);
+        Files.write(directory.resolve("state/other"), new byte[15 * BLOCK]);
+        disk.sizeBytes = 100 * BLOCK;
+        Pruner pruner = pruner(LOW_FLOOR);
+        pruner.makeRoom(0);
+        assertThat(disk.freeBytes()).isEqualTo(10 * BLOCK);
+        assertThat(pruner.reach().prunedEarlyBy()).contains(HistoryLimit.DISK);
+    }
+
+    @Test
+    void limitOfAnAdministratorAppliesAndIsReportedAfterARestartUntilTheAge() throws IOException {
+        deleteWholeFolder(10);
+        Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
+        Pruner pruner = pruner(limited);
+        pruner.makeRoom(0);
+        assertThat(pruner.count()).isEqualTo(4);
+        assertThat(pruner(limited).reach().prunedEarlyBy()).contains(HistoryLimit.BYTES);
+        later = Duration.ofDays(2);
+        assertThat(pruner(limited).reach().prunedEarlyBy()).isEmpty();
+    }
+
+    @Test
+    void prunedIntermediateVersionsShortenOnlyTheCompleteRewind() throws IOException {
+        edited.write("first", "first", startMillis - 3_600_000);
+        change("log", 20);
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
+        assertThat(pruner.reach().completeSince()).isEqualTo(startMillis - 3_600_000);
+        pruner.makeRoom(0);
+        assertThat(pruner.reach().completeSince()).isGreaterThanOrEqualTo(startMillis);
+        assertThat(pruner.reach().deletedSince()).isEqualTo(startMillis - 3_600_000);
+        assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
     }
 
     private void receive(Bytes content) throws IOException {

@@ -2,6 +2,7 @@ package dev.lockstep.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.index.MemoryIndexStore;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Digest;
 import java.util.Comparator;
@@ -50,8 +51,8 @@ final class RetentionRankTest {
         long now = START + minutes(200);
 
         long signed = worth("signed", now);
-        assertThat(worth("log", 198, now)).allMatch(worth -> worth < signed);
-        assertThat(worth("log 198", now)).isGreaterThan(signed);
+        assertThat(worth("log", 199, now)).allMatch(worth -> worth < signed);
+        assertThat(worth("log", 198, now)).allMatch(worth -> worth < worth("log 198", now));
     }
 
     @Test
@@ -95,12 +96,13 @@ final class RetentionRankTest {
 
     @Test
     void ofAFileThatIsMadeAndDeletedAgainAndAgainTheLastOneCounts() {
+        edited.write("file", "one", START - minutes(2));
+        edited.delete("file", START - minutes(1));
         for (int i = 0; i < 5; i++) {
             edited.write("built", "built " + i, START + minutes(10L * i));
             edited.delete("built", START + minutes(10L * i + 1));
         }
-        edited.write("file", "one", START + minutes(1));
-        edited.delete("file", START + minutes(2));
+
         long now = START + minutes(60);
 
         long one = worth("one", now);
@@ -151,5 +153,26 @@ final class RetentionRankTest {
             assertThat(worth(text, START)).isGreaterThan(RetentionRank.NONE);
             assertThat(worth(text, 0)).isGreaterThan(RetentionRank.NONE);
         }
+    }
+
+    @Test
+    void laterDeletionIsWorthMoreHoweverBrieflyItsFileExisted() {
+        edited.write("old", "old", START - minutes(1_000_000));
+        edited.delete("old", START);
+        edited.write("new", "new", START + 1);
+        edited.delete("new", START + 2);
+        assertThat(worth("new", START + minutes(5))).isGreaterThan(worth("old", START + minutes(5)));
+    }
+
+    @Test
+    void contentsBeyondTheHeapTableKeepTheirHighestWorth() {
+        WorthTable table = new WorthTable(MemoryIndexStore.scope());
+        int count = WorthTable.HEAP_CONTENTS_MAX + 100;
+        IntStream.rangeClosed(1, count).forEach(i -> table.add(Edited.digest("v" + i), i));
+        table.add(Edited.digest("v" + count), 1);
+        table.add(Edited.digest("v1"), 7);
+        assertThat(table.of(Edited.digest("v" + count))).isEqualTo(count);
+        assertThat(table.of(Edited.digest("v1"))).isEqualTo(7);
+        assertThat(table.of(Edited.digest("other"))).isEqualTo(RetentionRank.NONE);
     }
 }

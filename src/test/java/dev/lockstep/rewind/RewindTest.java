@@ -11,6 +11,10 @@ import dev.lockstep.catalog.JournalLine;
 import dev.lockstep.catalog.MemoryStore;
 import dev.lockstep.catalog.RandomProposals;
 import dev.lockstep.effort.Effort;
+import dev.lockstep.index.Codec;
+import dev.lockstep.index.MemoryIndexStore;
+import dev.lockstep.index.SpillingSet;
+import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Attributes;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
@@ -97,8 +101,11 @@ final class RewindTest {
 
         private List<RewindResult.Left> rewind(long to, @Nullable NodeId node, int othersEvery) {
             return catalog.walk(planned -> {
-                CatalogAsOf past = planned.before(to, node);
-                Rewind rewind = new Rewind(past.view(), planned, past.changed());
+                CatalogAsOf past = planned.before(to, node, MemoryIndexStore.scope());
+                Workspace.Scope scope = MemoryIndexStore.scope();
+                SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
+                past.changed().forEachRemaining(one -> entries.add(one.getKey()));
+                Rewind rewind = new Rewind(past.view(), planned, entries, scope);
                 int steps = 0;
                 while (true) {
                     List<Rewind.Reversal> next = catalog.walk(now -> rewind.next(now, 1 + random.nextInt(20)));
@@ -172,10 +179,10 @@ final class RewindTest {
                 throw new AssertionError("seed " + seed, e);
             }
 
-            Map<EntryId, Entry> planned = cluster.catalog.read(
-                    view -> entries(view.before(before, null).view()));
-            Map<EntryId, Entry> then =
-                    cluster.catalog.read(view -> entries(view.before(to, null).view()));
+            Map<EntryId, Entry> planned = cluster.catalog.read(view ->
+                    entries(view.before(before, null, MemoryIndexStore.scope()).view()));
+            Map<EntryId, Entry> then = cluster.catalog.read(view ->
+                    entries(view.before(to, null, MemoryIndexStore.scope()).view()));
             Set<EntryId> changed = new HashSet<>();
             for (JournalLine line : cluster.catalog.<List<JournalLine>>read(view -> view.journal(before, 100_000))) {
                 EntryId id = line.entry().id();

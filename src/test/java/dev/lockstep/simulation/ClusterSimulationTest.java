@@ -159,6 +159,28 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void erasedVersionsAreOnNoNodeAndAllOthersStay() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED, seed -> {
+                    Script script =
+                            EverydayPrograms.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)));
+                    return ErasureOracle.addedTo(
+                            seed % 4 == 0 ? script.withReader() : seed % 7 == 0 ? script.withWitness() : script);
+                }))
+                .isEmpty();
+    }
+
+    @Test
+    void erasureReachesMembersThatJoin() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 5, seed -> ErasureOracle.addedTo(MemberRoutine.script(seed))))
+                .isEmpty();
+    }
+
+    @Test
+    void wholeFolderCanBeRewoundAfterPruningAndRestarts() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 5, RewindOracle::script)).isEmpty();
+    }
+
+    @Test
     void theSameSeedBringsTheSameRunBack() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Simulation.Ending first = Simulation.run(script, snapshots, null);

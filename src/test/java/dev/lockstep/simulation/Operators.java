@@ -69,7 +69,7 @@ final class Operators {
                     }
                 })
                 .findFirst()
-                .orElse(Retention.DEFAULT);
+                .orElse(simulation.rewinds().isPresent() ? RewindOracle.RETENTION : Retention.DEFAULT);
     }
 
     Retention retention() {
@@ -129,6 +129,10 @@ final class Operators {
             case Happening.Joins(JoinTerms.Duty duty) -> simulation.add(duty).start();
             case Happening.Dies(int machine) -> die(simulation.machine(machine), ASKED_MAX);
             case Happening.BoundsHistory _ -> {}
+            case Happening.Erases(int machine, int choice) ->
+                simulation.erasures().orElseThrow().order(simulation.machine(machine), choice);
+            case Happening.MarksMoment(int machine) ->
+                simulation.rewinds().orElseThrow().mark(simulation.machine(machine));
         }
     }
 
@@ -273,6 +277,7 @@ final class Operators {
         Set<Content.File> before = held();
         machine.remove();
         before.removeAll(held());
+        before.removeIf(lost -> simulation.isErased(lost.digest()));
         before.removeIf(lost -> isBounded() && !isWorthMost(lost.digest()));
         before.forEach(
                 lost -> simulation.violation("node " + machine.number() + " leaves with the last copy of " + lost));
@@ -380,7 +385,10 @@ final class Operators {
                     .there(server.machine().state(), ContentStore.HISTORY)
                     .children
                     .size();
-            if (versions > retention.countMax()) {
+            long added = retention.isCountAsFolder()
+                    ? server.catalog().read(Catalog.View::largestSize).entries()
+                    : 0;
+            if (versions > retention.countMax() + added) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }
             // The count begins again two minutes after a removal was refused.
@@ -401,7 +409,7 @@ final class Operators {
                     && (simulation.ledger().isDestroyedEverywhere(content.digest()) || mayBePruned(content.digest()));
             boolean isOwed =
                     isBounded() ? isWorthMost(content.digest()) : !isGone && isNamed(servers.getFirst(), content);
-            if (isOwed && holders <= servers.size() / 2) {
+            if (isOwed && !simulation.isErased(content.digest()) && holders <= servers.size() / 2) {
                 simulation.violation("confirmed, but on " + holders + " of " + servers.size() + " servers: " + content);
             }
         }

@@ -301,6 +301,7 @@ final class Oracle {
         Findable findable = new Findable(simulation, simulation.namedPaths());
         Predicate<Ledger.Owed> isKept = owed -> inFolders.contains(owed.digest())
                 || findable.has(owed.digest(), owed.kind())
+                || simulation.isErased(owed.digest())
                 || (committed.contains(owed.digest())
                         && simulation
                                 .operators()
@@ -308,7 +309,9 @@ final class Oracle {
                                 .isPresent());
         undone.forEach((digest, kind) -> {
             // The only copy is on the node that has undone it.
-            if (!findable.has(digest, kind) && !simulation.ledger().isRestoredAway(digest)) {
+            if (!findable.has(digest, kind)
+                    && !simulation.isErased(digest)
+                    && !simulation.ledger().isRestoredAway(digest)) {
                 simulation.violation("undone, but not found by its name: " + digest);
             }
         });

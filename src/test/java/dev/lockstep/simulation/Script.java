@@ -175,6 +175,19 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         /// As `history-count` on all nodes, from the beginning.
         record BoundsHistory(int versions) implements Order {}
+
+        /// As `lockstep erase --yes`.
+        ///
+        /// @param choice selects a path that the journal has named, and sometimes a moment for `--older-than`
+        record Erases(int machine, int choice) implements Order {}
+
+        /// At the end, a rewind to this moment must be able to return every file that is on the machine now. In a
+        /// script with this order, the floors of the history are far below the size of the folder.
+        record MarksMoment(int machine) implements Order {}
+    }
+
+    boolean has(Class<? extends Happening> kind) {
+        return lines.stream().map(Line::happening).anyMatch(kind::isInstance);
     }
 
     Script with(List<Line> others) {

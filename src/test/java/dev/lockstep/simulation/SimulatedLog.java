@@ -494,8 +494,23 @@ public final class SimulatedLog {
     private void snapshotIfDue(SimulatedNode node) {
         Snapshot last = node.disk.snapshot;
         long since = node.handedIndex - (last == null ? 0 : last.logIndex());
-        boolean isAhead = node.state.appliedIndex() > node.handedIndex;
-        if (node.isWritingSnapshot || isAhead || since < limits.snapshotTriggerEntries()) {
+        if (since >= limits.snapshotTriggerEntries()) {
+            beginSnapshot(node);
+        }
+    }
+
+    boolean discardUpTo(SimulatedNode node, long logIndex) {
+        Snapshot last = node.disk.snapshot;
+        if (last == null || last.logIndex() < logIndex) {
+            beginSnapshot(node);
+            return false;
+        }
+        node.disk.cutUpTo = Math.max(node.disk.cutUpTo, logIndex);
+        return true;
+    }
+
+    private void beginSnapshot(SimulatedNode node) {
+        if (node.isWritingSnapshot || node.state.appliedIndex() > node.handedIndex) {
             return;
         }
         node.isWritingSnapshot = true;

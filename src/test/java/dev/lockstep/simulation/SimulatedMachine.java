@@ -193,7 +193,11 @@ final class SimulatedMachine implements InstantSource {
     void start() {
         if (!isRunning() && !isRemoved) {
             // Outdated files are told by the journal, which such a build cuts off.
-            if (buildRandom.nextInt(4) == 0 && !simulation.hasRestores()) {
+            // Nor can such a build run once the log has commands for the history.
+            if (buildRandom.nextInt(4) == 0
+                    && !simulation.hasRestores()
+                    && simulation.erasures().isEmpty()
+                    && simulation.rewinds().isEmpty()) {
                 catalogStore.wasOfOlderBuild(buildRandom.nextInt(INDEXES_OF_OLDER_BUILD_MAX + 1));
             }
             SimulatedProcess started = new SimulatedProcess(this, simulation);

@@ -99,6 +99,11 @@ final class SimulatedNode implements Consensus {
     }
 
     @Override
+    public boolean discardUpTo(long logIndex) {
+        return log.discardUpTo(this, logIndex);
+    }
+
+    @Override
     public ConsensusStatus status() {
         boolean hears = log.hears(this);
         boolean isLeader = log.isLeader(this);

@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.catalog.Catalog;
 import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
+import dev.lockstep.catalog.HistoryLimits;
 import dev.lockstep.consensus.Consensus;
 import dev.lockstep.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.consensus.MemberList;
@@ -92,7 +93,8 @@ final class SimulatedProcess {
         SimulatedDisk disk = machine.disk();
         SimulatedFolderRoot folder = new SimulatedFolderRoot(this, disk, machine.folder(), Path.of("/folder"));
         SimulatedFolderRoot state = new SimulatedFolderRoot(this, disk, machine.state(), Path.of("/state"));
-        Catalog opened = new Catalog(machine.catalogStore());
+        Catalog opened = new Catalog(
+                machine.catalogStore(), simulation.rewinds().isPresent() ? RewindOracle.LIMITS : HistoryLimits.DEFAULT);
         catalog = opened;
         FolderIndex index = new FolderIndex(new DyingIndexStore(this, machine.indexStore()));
         ContentStore store = new ContentStore(state, ContentStore.STAGED, ContentStore.HISTORY, folder, index, machine);
@@ -109,8 +111,8 @@ final class SimulatedProcess {
         Durability durability = new Durability(
                 List.of(folder, state), () -> simulation.time().nowNanos(), () -> {}, _ -> endAfterLostWrites());
         Location staged = new Location(state, ContentStore.STAGED, false);
-        FolderReplica started =
-                replica(new FolderStores(opened, index, folder, staged, store, undone, durability), consensus);
+        FolderStores stores = new FolderStores(opened, index, folder, staged, store, undone, durability);
+        FolderReplica started = replica(stores, consensus);
         replica = started;
         changes = new Changes(opened, new ReadPoint(consensus, opened), new LogProgress(0), started);
         watch = new SimulatedWatch(
@@ -140,7 +142,7 @@ final class SimulatedProcess {
         if (simulation.hasRestores()) {
             restoreIfHalted();
         }
-        upkeep = new SimulatedUpkeep(this, simulation, consensus);
+        upkeep = new SimulatedUpkeep(this, simulation, consensus, stores);
         if (simulation.operators().isPresent()) {
             upkeep.start();
         }

@@ -8,6 +8,8 @@ import dev.lockstep.consensus.MemberChange;
 import dev.lockstep.consensus.MemberChange.Standing;
 import dev.lockstep.consensus.PeerCalls;
 import dev.lockstep.consensus.PeerCalls.Target;
+import dev.lockstep.erase.ErasingMember;
+import dev.lockstep.erase.ErasureLoop;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Member;
@@ -17,7 +19,9 @@ import dev.lockstep.model.Retention;
 import dev.lockstep.node.HolderSurvey;
 import dev.lockstep.node.JoiningFolder;
 import dev.lockstep.query.LogProgress;
+import dev.lockstep.replica.FolderStores;
 import dev.lockstep.retention.HistoryKeeper;
+import dev.lockstep.retention.HistoryPeriods;
 import dev.lockstep.retention.HolderCount;
 import dev.lockstep.retention.Redundancy;
 import dev.lockstep.retention.StagedSweep;
@@ -35,6 +39,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -58,6 +63,8 @@ final class SimulatedUpkeep {
     private final StagedSweep sweep;
     private final HolderSurvey survey;
     private final Seats seats;
+    private final HistoryPeriods periods;
+    private final ErasureLoop erasures;
     private OptionalLong caughtUpIndex = OptionalLong.empty();
 
     @FunctionalInterface
@@ -65,7 +72,7 @@ final class SimulatedUpkeep {
         Duration run() throws InterruptedException;
     }
 
-    SimulatedUpkeep(SimulatedProcess process, Simulation simulation, Consensus consensus) {
+    SimulatedUpkeep(SimulatedProcess process, Simulation simulation, Consensus consensus, FolderStores stores) {
         SimulatedMachine machine = process.machine();
         NodeId self = machine.member().node();
         ContentSearch search = process.transfer().search();
@@ -81,18 +88,26 @@ final class SimulatedUpkeep {
                 search,
                 process.replica(),
                 simulation.time()::nowNanos);
-        this.keeper = new HistoryKeeper(
-                sources,
-                new LogProgress(0),
-                () -> simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT),
-                machine,
-                sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant()));
+        Supplier<Retention> retention =
+                () -> simulation.operators().map(Operators::retention).orElse(Retention.DEFAULT);
+        LongFunction<Duration> age =
+                sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant());
+        this.keeper = new HistoryKeeper(sources, stores.index(), new LogProgress(0), retention, machine, age);
+        this.periods = new HistoryPeriods(process.catalog(), consensus, () -> true, retention, machine, age);
+        this.erasures = new ErasureLoop(
+                new ErasingMember(
+                        machine.member(), stores, process.replica(), consensus, search, simulation.time()::nowNanos),
+                logIndex -> machine.isWitness() || keeper.knownErasure() >= logIndex);
         this.sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
         this.seats = new Seats(machine.member(), consensus, new JoinCalls());
     }
 
     void start() {
+        if (simulation.erasures().isPresent()) {
+            repeat(Duration.ofMillis(100), erasures::work);
+        }
+
         if (!simulation.log().isFounder(process.machine().member())) {
             Promotion promotion = new Promotion(
                     process.machine().member(),
@@ -125,7 +140,10 @@ final class SimulatedUpkeep {
         process.contents()
                 .makesRoom(bytes -> process.blocking(() -> keeper.roomMaker().makeRoom(bytes))
                         .orElse(false));
-        repeat(Duration.ofMillis(1), keeper::work);
+        repeat(Duration.ofMillis(1), () -> {
+            periods.round();
+            return keeper.work();
+        });
         repeat(StagedSweep.ROUND, () -> {
             sweep.tryRound();
             return StagedSweep.ROUND;

@@ -66,6 +66,8 @@ final class Simulation {
     private boolean hasRestores;
     private @Nullable Map<RelativePath, String> finalTree;
     private @Nullable Operators operators;
+    private @Nullable ErasureOracle erasures;
+    private @Nullable RewindOracle rewinds;
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
@@ -187,6 +189,19 @@ final class Simulation {
         return Optional.ofNullable(finalTree);
     }
 
+    Optional<ErasureOracle> erasures() {
+        return Optional.ofNullable(erasures);
+    }
+
+    /// Whether an administrator has erased every version with this content.
+    boolean isErased(Digest content) {
+        return erasures != null && erasures.isErased(content);
+    }
+
+    Optional<RewindOracle> rewinds() {
+        return Optional.ofNullable(rewinds);
+    }
+
     Optional<Operators> operators() {
         return Optional.ofNullable(operators);
     }
@@ -200,7 +215,9 @@ final class Simulation {
         hasRules = script.lines().stream()
                 .anyMatch(
                         line -> line.happening() instanceof Script.Happening.Acts(int _, UserStep.SaveRules _, int _));
-        if (script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Order)) {
+        erasures = script.has(Script.Happening.Erases.class) ? new ErasureOracle(this) : null;
+        rewinds = script.has(Script.Happening.MarksMoment.class) ? new RewindOracle(this) : null;
+        if (script.has(Script.Happening.Order.class)) {
             operators = new Operators(this, script);
         }
         hasRestores = script.lines().stream()
@@ -225,6 +242,8 @@ final class Simulation {
         if (violations.isEmpty()) {
             new Oracle(this).judge();
             follower.judge();
+            erasures().ifPresent(ErasureOracle::judge);
+            rewinds().ifPresent(RewindOracle::judge);
             owners.judge(script);
             if (routine != null) {
                 routine.judge();
@@ -486,6 +505,7 @@ final class Simulation {
             if (before == null) {
                 ledger.committed(logIndex);
                 follower.committed(catalog, logIndex);
+                erasures().ifPresent(oracle -> oracle.committed(catalog));
                 for (JournalLine line : catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1))) {
                     namedPaths.add(line.path());
                     namedContents.add(line.entry().content());

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 /// [Operators]. With `-Dlockstep.routine=repository` every seed runs that [Routine].
 /// With `-Dlockstep.members=true` members come and go. `-Dlockstep.restores=true` and
 /// `-Dlockstep.cutOffWork=true` run the two scripts of [Mishaps] whose result is known.
+/// `-Dlockstep.rewinds=true` runs those of [RewindOracle]; `-Dlockstep.erasures=true` adds erasures to all options.
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -83,6 +84,9 @@ final class Soak {
         if (routine != null) {
             return Routine.valueOf(routine.toUpperCase(Locale.ROOT)).write(seed);
         }
+        if (Boolean.getBoolean("lockstep.rewinds")) {
+            return RewindOracle.script(seed);
+        }
         if (Boolean.getBoolean("lockstep.members")) {
             return MemberRoutine.script(seed);
         }
@@ -121,6 +125,9 @@ final class Soak {
             case 6 -> {
                 return seed % 2 == 0 ? MemberRoutine.script(seed) : MemberRoutine.withSeats(seed);
             }
+            case 7 -> {
+                return RewindOracle.script(seed);
+            }
             default -> {}
         }
         ScriptWriter.Options options = OPTIONS.withPowerLosses(random.nextBoolean())
@@ -137,7 +144,10 @@ final class Soak {
         script = hasReader && !script.setting().hasWitness() ? script.withReader() : script;
         boolean hasOperators = random.nextInt(3) == 0 || Boolean.getBoolean("lockstep.operators");
         script = withAnyMishaps(script, random);
-        return hasOperators ? Operators.addedTo(script) : script;
+        script = hasOperators ? Operators.addedTo(script) : script;
+        return random.nextInt(12) == 0 || Boolean.getBoolean("lockstep.erasures")
+                ? ErasureOracle.addedTo(script)
+                : script;
     }
 
     private static Script withAnyMishaps(Script script, SplittableRandom random) {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /// @param to   a log index, a time in the API's form, or `deletion`
 /// @param node whose changes are undone; empty for all
 public record RewindRequest(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
-    private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration PLAN_TIMEOUT = Duration.ofHours(6);
     private static final Duration PLACING_MAX = Duration.ofSeconds(30);
     private static final int LEFT_SHOWN = 20;
 

@@ -34,10 +34,12 @@ public final class HistoryOptions {
     @Option(
             names = "--history-bytes",
             description = "Maximum size of all old versions on this node: a number with K, M, G or T (default: " + BYTES
-                    + ", as large as the folder and at least 10G, while a fifth of the disk stays free).")
+                    + ", which is 10G plus the largest size of the folder within --history-age).")
     private @Nullable String bytes;
 
-    @Option(names = "--history-count", description = "Maximum number of old versions (default: " + COUNT + ").")
+    @Option(
+            names = "--history-count",
+            description = "Maximum number of old versions (default: " + COUNT + " plus the number of files).")
     private @Nullable String count;
 
     /// By key of the configuration file; null for options that were not given.
@@ -52,14 +54,16 @@ public final class HistoryOptions {
     static Retention retention(Settings settings) throws InvalidConfiguration {
         long seconds = settings.get(AGE_KEY, AGE, text -> Amount.seconds(text, 0));
         Duration age = seconds == 0 ? Retention.FOR_EVER : Duration.ofSeconds(seconds);
-        long count = settings.get(COUNT_KEY, COUNT, Amount::count);
+        long count = settings.get(COUNT_KEY, Integer.toString(Retention.COUNT_FLOOR), Amount::count);
         OptionalLong bytes = settings.get(
                 BYTES_KEY,
                 BYTES,
                 text -> text.strip().equalsIgnoreCase(BYTES)
                         ? OptionalLong.empty()
                         : OptionalLong.of(Amount.bytes(text, 1)));
-        return new Retention(age, bytes.orElse(Retention.DEFAULT.bytesMax()), count, bytes.isEmpty());
+        // A file that only spells out the defaults sets no limit.
+        boolean isCountAsFolder = !settings.has(COUNT_KEY) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
+        return new Retention(age, bytes.orElse(Retention.DEFAULT.bytesMax()), count, bytes.isEmpty(), isCountAsFolder);
     }
 
     /// As arguments for another process.

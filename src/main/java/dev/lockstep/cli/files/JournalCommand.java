@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "journal", description = "Show who changed what in a directory or the whole folder, newest first.")
 public final class JournalCommand implements Callable<Integer> {
     public static final List<String> KINDS =
-            List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten");
+            List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
     /// Deletions that may go on at the same time.
@@ -50,7 +50,7 @@ public final class JournalCommand implements Callable<Integer> {
     @Option(
             names = "--what",
             description =
-                    "Only one kind: created, edited, moved, attributes, conflict, deleted, forgotten, dropped or undone.")
+                    "Only one kind: created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone or erased.")
     private @Nullable String what;
 
     @Option(names = "--node", description = "Only changes made on this node.")

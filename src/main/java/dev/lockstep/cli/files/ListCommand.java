@@ -38,6 +38,11 @@ public final class ListCommand implements Callable<Integer> {
     @Option(names = "--deleted", description = "Also list deleted files below it that can be restored.")
     private boolean isDeleted;
 
+    @Option(
+            names = "--long",
+            description = "Show the size and time of deleted files even if the output is not a terminal.")
+    private boolean isLong;
+
     @Option(names = "--at", paramLabel = "MOMENT", description = "List it as it was at an earlier moment.")
     private @Nullable String at;
 
@@ -113,10 +118,18 @@ public final class ListCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    private static String deleted(Listing listing) {
+    /// Scripts match the short form, and an older node sends no other.
+    private String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
-        for (String deleted : listing.deleted()) {
-            text.append("deleted: ").append(deleted).append('\n');
+        if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {
+            Table table = new Table(1);
+            listing.deletedFiles()
+                    .forEach(file ->
+                            table.add("deleted:", Table.size(file.size()), Moment.local(file.time()), file.path()));
+            text.append(table);
+        } else {
+            listing.deleted()
+                    .forEach(path -> text.append("deleted: ").append(path).append('\n'));
         }
         if (!listing.isWhole()) {
             text.append("and more\n");

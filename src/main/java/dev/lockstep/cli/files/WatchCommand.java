@@ -83,6 +83,9 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     static String paths(Responses.ChangeLine change) {
+        if (change.what().equals("erased")) {
+            return "old versions" + (change.who() == null ? "" : ", ordered by " + change.who());
+        }
         String slash = change.type().equals("directory") ? "/" : "";
         String from = change.from() == null ? "" : change.from() + slash + " -> ";
         return from + change.path() + slash;

@@ -1,15 +1,18 @@
 package dev.lockstep.cli.health;
 
+import dev.lockstep.cli.client.Moment;
 import dev.lockstep.cli.text.Screen;
 import dev.lockstep.cli.text.Table;
 import dev.lockstep.model.Build;
 import dev.lockstep.node.LoosePlace;
 import dev.lockstep.node.NodeStatus;
+import dev.lockstep.overview.ClusterHistory;
 import dev.lockstep.overview.ClusterView;
 import dev.lockstep.overview.LargeTransfer;
 import dev.lockstep.overview.Verdict;
 import dev.lockstep.verify.PathProblem;
 import dev.lockstep.verify.SelfCheck;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +52,7 @@ final class StatusText {
                 .forEach(node ->
                         rows.add(head.stream().map(column -> cell(node, column)).toList()));
         appendTable(text, rows);
+        appendHistory(text, cluster.history());
         appendBuilds(text, cluster.nodes());
         cluster.transfers().forEach(transfer -> appendTransfer(text, transfer));
         statuses.forEach((node, status) -> appendTroubles(text, node, status));
@@ -126,6 +130,25 @@ final class StatusText {
             line.append(word).append(' ');
         }
         text.append(line.toString().stripTrailing()).append('\n');
+    }
+
+    private static void appendHistory(StringBuilder text, ClusterHistory history) {
+        if (history.completeSince() > 0) {
+            text.append('\n');
+            append(
+                    text,
+                    "",
+                    "A complete rewind reaches back to " + Moment.local(Instant.ofEpochMilli(history.completeSince()))
+                            + ".");
+        }
+        if (history.deletedSince() / 1000 < history.completeSince() / 1000) {
+            append(
+                    text,
+                    "",
+                    "Deleted and overwritten files can be restored back to "
+                            + Moment.local(Instant.ofEpochMilli(history.deletedSince())) + ".");
+        }
+        history.warnings().forEach(warning -> append(text, "", warning));
     }
 
     private static void appendTransfer(StringBuilder text, LargeTransfer transfer) {

@@ -105,6 +105,17 @@ final class CatalogStateMachine extends BaseStateMachine {
         return pace.requestIfCheaper(state.estimatedSnapshotBytes());
     }
 
+    /// Has a snapshot begun once the log index is applied, unless one is being written. Any thread.
+    ///
+    /// @return whether nothing happens before the next entry
+    boolean demandSnapshot(long logIndex) {
+        if (snapshots.isWriting()) {
+            return false;
+        }
+        pace.demand(logIndex);
+        return true;
+    }
+
     /// From now on the node fails if the log stops. Before that, the caller that starts the log handles it.
     ///
     /// @param cause supplies the reason

@@ -75,6 +75,7 @@ public final class RatisConsensus implements Consensus {
     private static final String TERM = PeerPort.LOG_CALLS + "term";
     private static final String MEMBERS = PeerPort.LOG_CALLS + "members";
     private static final String TRANSFER = PeerPort.LOG_CALLS + "transfer";
+    private static final String NOTHING = PeerPort.LOG_CALLS + "nothing";
     private static final int PROPOSALS_MAX = 512;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
@@ -310,6 +311,15 @@ public final class RatisConsensus implements Consensus {
         return atLeader(READ, Bytes.EMPTY, CALL_TIMEOUT, this::read);
     }
 
+    @Override
+    public boolean discardUpTo(long logIndex) throws IOException {
+        return new LogDiscarding(division, machine, this::appendNothing).step(logIndex);
+    }
+
+    private void appendNothing() {
+        var _ = atLeader(NOTHING, Bytes.EMPTY, CALL_TIMEOUT, () -> write(LogFrame.nothing()));
+    }
+
     private CompletableFuture<Long> enter(Bytes command) {
         FailPoint.LOG_ENTERING.pass();
         return isAdmissible(command) ? write(LogFrame.command(command)) : failed("not a command");
@@ -393,6 +403,7 @@ public final class RatisConsensus implements Consensus {
             CompletableFuture<Long> answer = switch (method) {
                 case OwnProposals.PROPOSE -> order.inTurn(request, this::enter);
                 case READ -> read();
+                case NOTHING -> write(LogFrame.nothing());
                 case MEMBERS -> changes.change(MemberCodec.change(request));
                 case TRANSFER ->
                     changes.transfer(

@@ -28,7 +28,7 @@ final class RestingThreads {
         }
     }
 
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
+    static Field field(Object owner, String name) throws NoSuchFieldException {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides when the next snapshot is due. Entries since the last snapshot stay on the disk and are read at each
 /// start, but each snapshot writes the whole state. Owned by the applying thread, except for
-/// [#requestIfCheaper].
+/// [#requestIfCheaper] and [#demand].
 final class SnapshotPace {
     /// Bytes of log that justify writing one byte of a snapshot.
     private static final int LOG_BYTES_FOR_ONE = 2;
@@ -18,6 +18,7 @@ final class SnapshotPace {
     private final long bytesMin;
     private long begunIndex;
     private volatile boolean isRequested;
+    private volatile long demandedIndex = Long.MAX_VALUE;
 
     /// Of the log since the last snapshot that was begun.
     private final AtomicLong bytes = new AtomicLong();
@@ -48,10 +49,16 @@ final class SnapshotPace {
         return newBytes + unfinishedBytes.get() > replayedBytesMax;
     }
 
+    /// Makes one attempt due at a snapshot that includes the log index. Any thread.
+    void demand(long logIndex) {
+        demandedIndex = logIndex;
+    }
+
     /// @param last the newest snapshot, null without one
     boolean isDue(long appliedIndex, @Nullable SingleFileSnapshotInfo last) {
         long lastBytes = last == null ? 0 : last.getFile().getFileSize();
         return (isRequested && bytes.get() > bytesMin / REPLAYED_FRACTION)
+                || (appliedIndex >= demandedIndex && (last == null || last.getIndex() < demandedIndex))
                 || appliedIndex - begunIndex >= entriesMax
                 || bytes.get() >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
     }
@@ -63,6 +70,7 @@ final class SnapshotPace {
         unfinishedBytes.addAndGet(bytes.get());
         bytes.set(0);
         isRequested = false;
+        demandedIndex = Long.MAX_VALUE;
     }
 
     /// Called when the snapshot that was begun last is in use.

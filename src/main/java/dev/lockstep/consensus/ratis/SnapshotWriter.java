@@ -64,6 +64,10 @@ final class SnapshotWriter {
         }
     }
 
+    synchronized boolean isWriting() {
+        return writing != null;
+    }
+
     /// @return the snapshot finished since the last call, null if there is none
     synchronized @Nullable SingleFileSnapshotInfo takeFinished() {
         SingleFileSnapshotInfo taken = finished;

@@ -1,0 +1,85 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// A folder that is several times as large as the floors of the history is deleted, and comes back.
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class LargeDeletionIT {
+    private static final int FLOOR_COUNT = 50;
+    private static final int FLOOR_BYTES = 1 << 20;
+
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(
+            "-Dlockstep.historyCountFloor=" + FLOOR_COUNT, "-Dlockstep.historyBytesFloor=" + FLOOR_BYTES);
+
+    private static final Duration SOON = Duration.ofMinutes(4);
+
+    private final LocalCluster cluster = SHARED.cluster();
+
+    @Test
+    void rewindReturnsEveryByteAfterPruningAndRestarts() throws Exception {
+        Area area = SHARED.area();
+        Node first = cluster.node(1);
+        Map<String, byte[]> files = new TreeMap<>();
+        for (int i = 0; i < 6 * FLOOR_COUNT; i++) {
+            files.put("data/f" + i, new SelfDescribing("n1", i, i % 10 == 0 ? FLOOR_BYTES / 5 : 500).bytes());
+        }
+        Files.createDirectory(area.on(first).resolve("data"));
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            Files.write(area.on(first).resolve(file.getKey()), file.getValue());
+        }
+        cluster.awaitSame(SOON);
+        Await.until(
+                "the leader has noticed the size",
+                SOON,
+                () -> cluster.nodes().stream()
+                        .anyMatch(node -> node.logTail().contains("sized by the largest folder")));
+        long moment = first.commitIndex();
+
+        Shell.in(area.on(first), "rm -r data");
+        cluster.awaitSame(SOON);
+        long deletedMillis = System.currentTimeMillis();
+        // Together these versions exceed the limit, so every node has to prune, and they are younger than the deletion.
+        for (int i = 0; i < 20; i++) {
+            assertThat(first.face()
+                            .put(area.name() + "/busy", new SelfDescribing("busy", i, FLOOR_BYTES / 2).bytes())
+                            .statusCode())
+                    .isIn(200, 201);
+        }
+        for (Node node : cluster.nodes()) {
+            Await.until(
+                    node.id() + " has pruned",
+                    SOON,
+                    () -> node.status().at("/history/completeSince").asLong() > deletedMillis);
+        }
+        for (Node node : cluster.nodes()) {
+            node.term();
+        }
+        cluster.startAll();
+
+        Shell.Ended rewound = Launch.command(
+                cluster.home(),
+                "rewind",
+                area.name() + "/data",
+                "--to",
+                Long.toString(moment),
+                "--yes",
+                "--api",
+                first.http());
+        assertThat(rewound.output()).contains(files.size() + " files come back");
+        cluster.awaitSame(SOON);
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            area.assertContent(file.getKey(), file.getValue());
+        }
+        assertThat(first.face().get("/metrics").body()).contains("lockstep_history_pruned_early{limit=\"none\"} 0");
+    }
+}
