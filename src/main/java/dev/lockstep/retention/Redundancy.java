@@ -184,11 +184,15 @@ public final class Redundancy {
 
         boolean round() throws IOException, InterruptedException {
             boolean isBehind;
-            try (var _ = parts.store().stay()) {
-                isBehind = !shortfall.isFull() && read();
-            }
-            List<Digest> due = shortfall.due(parts.clock().getAsLong(), ASKED_FOR_MAX);
-            ask(due);
+            List<Digest> due;
+            // A removal waits for the count, so all records are read before anything is copied.
+            do {
+                try (var _ = parts.store().stay()) {
+                    isBehind = !shortfall.isFull() && read();
+                }
+                due = shortfall.due(parts.clock().getAsLong(), ASKED_FOR_MAX);
+                ask(due);
+            } while (isBehind && readIndex < firstIndex && keepers.leaving().isPresent());
             current.count(firstIndex);
             boolean isCopying = copy();
             publish();

@@ -241,6 +241,13 @@ final class SimulatedUpkeep {
         return survey;
     }
 
+    /// The count after the first round of a removal.
+    HolderCount firstCountWithout(NodeId voter) {
+        var _ = keeper.holdersWithout(voter);
+        var _ = process.blocking(keeper::work);
+        return keeper.holders();
+    }
+
     HolderCount holders() {
         return keeper.holders();
     }

@@ -157,8 +157,7 @@ final class Simulation {
     /// @param snapshots a directory for the snapshots of the log
     /// @param listener  told of everything that happens; null for silence
     static Ending run(Script script, Path snapshots, @Nullable Consumer<String> listener) {
-        Simulation simulation = new Simulation(script, snapshots, listener);
-        simulation.play(script);
+        Simulation simulation = played(script, snapshots, listener);
         List<RelativePath> paths = new ArrayList<>();
         Oracle.eachFile(simulation.machines().getFirst().folder(), RelativePath.ROOT, (path, _) -> paths.add(path));
         return new Ending(
@@ -168,6 +167,13 @@ final class Simulation {
                 simulation.deaths,
                 simulation.violations,
                 paths);
+    }
+
+    /// Like [#run], for a test that inspects the nodes afterwards.
+    static Simulation played(Script script, Path snapshots, @Nullable Consumer<String> listener) {
+        Simulation simulation = new Simulation(script, snapshots, listener);
+        simulation.play(script);
+        return simulation;
     }
 
     boolean hasRescans() {
