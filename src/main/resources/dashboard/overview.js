@@ -268,7 +268,7 @@ function figures() {
                     </div>`,
             )}
         </dl>
-        ${cluster.history.warnings.map(text => html`<p class="history-warning">${text}</p>`)}
+        ${cluster.history.warnings.map(text => html`<p class="why-not">${text}</p>`)}
     </section>`;
 }
 

@@ -339,7 +339,7 @@ function reach() {
             A complete rewind reaches back to ${complete}.
             ${restorable === complete ? '' : `Deleted and overwritten files can be restored back to ${restorable}.`}
         </p>
-        ${warnings.map(text => html`<p class="history-warning">${text}</p>`)}`;
+        ${warnings.map(text => html`<p class="why-not">${text}</p>`)}`;
 }
 
 export const view = () =>
