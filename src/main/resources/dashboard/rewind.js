@@ -335,7 +335,7 @@ function reach() {
     const { completeSince, deletedSince, warnings } = state.cluster?.history ?? {};
     if (!completeSince) return nothing;
     const [complete, restorable] = [completeSince, deletedSince].map(inSentence);
-    return html`<p class="soft reach">
+    return html`<p class="soft">
             A complete rewind reaches back to ${complete}.
             ${restorable === complete ? '' : `Deleted and overwritten files can be restored back to ${restorable}.`}
         </p>

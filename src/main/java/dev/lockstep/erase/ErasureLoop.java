@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 /// Carries out this member's share of each erasure that the catalog records. One thread runs the rounds.
 ///
 /// Whether this node has finished is noted on its own disk. The confirmation in the catalog is only for the other
-/// members:
-/// a disk that is restored from an image has the bytes again, and lacks the note.
+/// members: a disk that is restored from an image has the bytes again, and lacks the note.
 public final class ErasureLoop {
 
     private static final Duration IDLE = Duration.ofSeconds(1);

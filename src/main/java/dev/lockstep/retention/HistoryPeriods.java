@@ -71,7 +71,7 @@ public final class HistoryPeriods {
             if (command.number() == 1) {
                 log.atInfo()
                         .addKeyValue("logIndex", logIndex)
-                        .log("the history is sized by the largest folder from now on");
+                        .log("the limits of the history now follow the peak size of the folder");
             }
         });
     }

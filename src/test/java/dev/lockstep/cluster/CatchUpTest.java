@@ -68,7 +68,7 @@ final class CatchUpTest {
 
         @Override
         public boolean discardUpTo(long logIndex) {
-            throw new UnsupportedOperationException();
+            throw new AssertionError("catching up must not discard the log");
         }
 
         @Override

@@ -15,7 +15,6 @@ import dev.lockstep.cli.text.Table;
 import dev.lockstep.erase.ErasurePlan;
 import dev.lockstep.node.NodeStatus;
 import dev.lockstep.periodic.Polling;
-import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,12 +81,7 @@ public final class EraseCommand implements Callable<Integer> {
                     "lockstep: the path is empty; name a file or directory, or the folder itself to erase everything old");
             return ExitCode.WRONG_USAGE;
         }
-        if (!isDry
-                && !isAgreed
-                && !isJson
-                && Optional.ofNullable(System.console())
-                        .filter(Console::isTerminal)
-                        .isEmpty()) {
+        if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
             System.err.println(
                     "lockstep: there is no terminal to ask for confirmation; add --dry-run to see the plan, or --yes");
             return ExitCode.WRONG_USAGE;

@@ -7,11 +7,9 @@ import dev.lockstep.cli.client.Moment;
 import dev.lockstep.cli.client.PathArgument;
 import dev.lockstep.cli.client.RewindRequest;
 import dev.lockstep.cli.client.VolumeOption;
+import dev.lockstep.cli.text.Consent;
 import dev.lockstep.cli.text.ExitCode;
-import java.io.Console;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,8 +64,7 @@ public final class RewindCommand implements Callable<Integer> {
             System.err.println("lockstep: say to which moment: --to 13:00, or a log index of `lockstep journal`");
             return ExitCode.WRONG_USAGE;
         }
-        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
-        if (!isDry && !isAgreed && !isJson && terminal.isEmpty()) {
+        if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
             System.err.println("lockstep: nobody can be asked here: add --dry-run to see what would change, or --yes");
             return ExitCode.WRONG_USAGE;
         }
@@ -83,14 +80,10 @@ public final class RewindCommand implements Callable<Integer> {
             if (!isJson || !isToDo) {
                 System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
             }
-            if (isToDo && !isAgreed && !isYes(terminal.orElseThrow().readLine("Go on? [y/N] "))) {
+            if (isToDo && !isAgreed && !Consent.ask("Go on?")) {
                 return ExitCode.FAILED;
             }
             return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;
         });
-    }
-
-    private static boolean isYes(@Nullable String answer) {
-        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
     }
 }

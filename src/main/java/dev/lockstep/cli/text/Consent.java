@@ -8,10 +8,19 @@ import java.util.Optional;
 public final class Consent {
     private Consent() {}
 
+    /// Whether there is a terminal to ask on.
+    public static boolean canAsk() {
+        return terminal().isPresent();
+    }
+
+    private static Optional<Console> terminal() {
+        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    }
+
     /// False without a terminal.
     public static boolean ask(String question) {
-        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
-        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        Optional<Console> terminal = terminal();
         if (terminal.isEmpty()) {
             LogFormat.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
             return false;
