@@ -90,9 +90,11 @@ class Site:
 
     def witness_joins(self):
         self.witness.start(*self.invitation(), "--witness", *naming(self.witness))
-        for server in (self.one, self.witness):
-            says(server, "2 servers and a witness", "status")
         says(self.one, "srv3:8001 witness", "members")
+        # While a member lags behind the edits, the summary is about that member.
+        with self.one.may_edit, self.two.may_edit:
+            for server in (self.one, self.witness):
+                says(server, "2 servers and a witness", "status")
         for words in (["restore", "alone"], ["rewind", "--to", "1", "--yes"], ["recover", "--yes"]):
             says(self.witness, "srv3 is a witness", *words)
 
