@@ -27,9 +27,11 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1</jvm.flags>
     <!-- Tests end before the second compiler pays: they need half the processor time without it. -->
     <jit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jit.flags>
+    <!-- Page faults and TLB misses are expensive in a virtual machine. Huge pages save about a tenth of the processor time. -->
+    <memory.flags>-XX:+UseTransparentHugePages</memory.flags>
     <!-- For the programs that integration tests start. They end before it would pay to compile what the training has found hot,
-         and share the pages of their cache if it is not moved to a random address. -->
-    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</lockstep.it.flags>
+         or what they run only a few hundred times. They share the pages of their cache if it is not moved to a random address. -->
+    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 ${memory.flags}</lockstep.it.flags>
     <!-- Test processes at a time, each with one class after the other. Integration tests wait for a third of their time. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
@@ -378,7 +380,7 @@
           <forkCount>${unit.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <argLine>${jvm.flags} ${jit.flags}</argLine>
+          <argLine>${jvm.flags} ${memory.flags} ${jit.flags}</argLine>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
           </environmentVariables>
@@ -397,7 +399,7 @@
             <lockstep.it.flags>${lockstep.it.flags}</lockstep.it.flags>
           </systemPropertyVariables>
           <!-- With the second compiler for the hottest loops: without it digests of whole folders take ten times longer. -->
-          <argLine>${jvm.flags} -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000</argLine>
+          <argLine>${jvm.flags} ${memory.flags} -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -463,6 +465,7 @@
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms700m</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

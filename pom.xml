@@ -97,6 +97,7 @@
             <compilerArg>-J-XX:TieredStopAtLevel=1</compilerArg>
             <compilerArg>-J-XX:+UseSerialGC</compilerArg>
             <compilerArg>-J-Xms700m</compilerArg>
+            <compilerArg>-J-XX:+UseTransparentHugePages</compilerArg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Makes the ahead-of-time caches of the program in DIRECTORY, by running a small cluster once: train.sh DIRECTORY [JAVA]
+# TRAINING_OPTIONS are passed to `lockstep train`; tests use them for a smaller load.
 # The caches only save time, so a failure is one line and exit status 0. Running programs never see half a cache.
 set -eu
 built=$1
@@ -17,8 +18,9 @@ flock 8
 rm -f -- "$built"/*.aot "$built"/*.aot.new*
 trap 'rm -f -- "$built"/*.aot.new*' EXIT
 touch "$built/.train-lock"
+read -ra load <<<"${TRAINING_OPTIONS:-}"
 if LC_ALL=C.UTF-8 "$java" "@$built/node.options" "@$built/train.options" "-XX:AOTCacheOutput=$built/node.aot.new" \
-  -cp "$built/lockstep.jar" dev.lockstep.cli.Lockstep train >"$log" 2>&1 </dev/null 8>&- \
+  -cp "$built/lockstep.jar" dev.lockstep.cli.Lockstep train "${load[@]}" >"$log" 2>&1 </dev/null 8>&- \
   && [ -s "$built/node.aot.new" ] && [ -s "$built/command.aot.new" ] && [ ! "$built/lockstep.jar" -nt "$built/.train-lock" ]; then
   mv -- "$built/command.aot.new" "$built/command.aot"
   mv -- "$built/node.aot.new" "$built/node.aot"

@@ -40,7 +40,6 @@ deliver() {
   mkdir -p "$files"/{root/.ssh,etc/default,etc/cloud/cloud.cfg.d,var/lib/cloud/seed/nocloud}
   cp "$work/key.pub" "$files/root/.ssh/authorized_keys"
   : >"$files/etc/resolv.conf"
-  echo "LOCKSTEP_JAVA_OPTS=${LOCKSTEP_JAVA_OPTS:-}" >"$files/etc/default/lockstep"
   for other in 1 2 3 4 5; do
     echo "10.0.0.$other server$other"
   done | sed "s/^10.0.0.$1 /127.0.1.1 /; 1i 127.0.0.1 localhost" >"$files/etc/hosts"
@@ -115,7 +114,7 @@ on 3 lockstep up --folder /srv/shared --with server1 --secret-file /etc/lockstep
 say "=== An upgrade, while all servers are written to"
 for i in 1 2 3 4; do
   inside "$i" 'mkdir /srv/shared/$HOSTNAME written && until [ -e enough ]; do
-    n=$((n + 1)); for file in $n latest; do echo $n $RANDOM | tee written/$file >/srv/shared/$HOSTNAME/$file; done; sleep 0.5
+    n=$((n + 1)); for file in $n latest; do echo $n $RANDOM | tee written/$file >/srv/shared/$HOSTNAME/$file; done; sleep 3
   done' &
   writers+=($!)
 done

@@ -43,7 +43,8 @@ hub
 copy=${1:-$work/checkout}
 "$root/scripts/tests/copy.sh" "$copy"
 say "mvn -Pdist package"
-mvn -B -ntp -q -f "$copy" -Pdist -Ddist.compression=none package
+# `./test --all` runs the full training for the checkout.
+TRAINING_OPTIONS="--edits 64 --files 200 --medium-files 20" mvn -B -ntp -q -f "$copy" -Pdist -Ddist.compression=none package
 package=$(readlink -e -- "$copy"/target/lockstep_*_amd64.deb)
 archive=$(readlink -e -- "$copy"/target/lockstep-*-linux-amd64.tar.gz)
 commit=$(git -C "$copy" rev-parse HEAD | cut -c 1-8)

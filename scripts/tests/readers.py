@@ -25,6 +25,7 @@ from two_servers import MEGABYTE, until
 READERS, FILES = (int(number) for number in (sys.argv[1:] + ["10", "10000"][len(sys.argv) - 1:]))
 # A folder that joins has this many pages, two thirds of them under names that the cluster has.
 PAGES = FILES * 15 // 100
+FILM_MEBIBYTES = max(20, FILES * 6 // 1000)
 
 
 class Node:
@@ -151,9 +152,9 @@ class Site:
                 ["ip", "netns", "exec", self.first.space, "cat", "/sys/class/net/eth0/statistics/tx_bytes"]))
         self.first.done("transfer-leader", "server1")
         before = sent()
-        self.first.write("film", os.urandom(60 * MEGABYTE))
+        self.first.write("film", os.urandom(FILM_MEBIBYTES * MEGABYTE))
         self.require_same(self.readers)
-        print(f"  the leader sent {(sent() - before) // MEGABYTE} MiB for 60 MiB to 2 servers and {len(self.readers)} readers")
+        print(f"  the leader sent {(sent() - before) // MEGABYTE} MiB for {FILM_MEBIBYTES} MiB to 2 servers and {len(self.readers)} readers")
 
     def changes_on_a_reader_are_undone(self):
         reader = self.readers[0]

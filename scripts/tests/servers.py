@@ -276,4 +276,5 @@ def editing(server, seed, is_over):
             server.edit_tree(chance)
         else:
             server.edit(chance)
-        time.sleep(chance.uniform(0.02, 0.2))
+        # On a busy machine the programs slow down, too, or their edits would take the processors from the nodes.
+        is_over.wait(chance.uniform(0.02, 0.2) * max(1, 2 * os.getloadavg()[0] / os.cpu_count()))

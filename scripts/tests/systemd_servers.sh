@@ -52,9 +52,9 @@ check() {
 wait_for() {
   local what=$1 i
   shift
-  for ((i = 0; i < 360; i++)); do
+  for ((i = 0; i < 180; i++)); do
     "$@" 2>/dev/null && return
-    sleep 0.5
+    sleep 1
   done
   say "FAIL  waited for three minutes: $what"
   exit 1
@@ -107,6 +107,9 @@ server() {
   mkdir -p "$dir/upper/etc/apt/apt.conf.d" "$dir/upper/root" "$dir/work" "$dir/root"
   echo "server$i" >"$dir/upper/etc/hostname"
   echo 'APT::Get::Assume-Yes "true";' >"$dir/upper/etc/apt/apt.conf.d/yes"
+  # The tests' options for Java. /etc/default/lockstep overrides them.
+  mkdir -p "$dir/upper/etc/systemd/system.conf.d"
+  printf '[Manager]\nDefaultEnvironment="LOCKSTEP_JAVA_OPTS=%s"\n' "${LOCKSTEP_JAVA_OPTS:-}" >"$dir/upper/etc/systemd/system.conf.d/java.conf"
   ip netns add "$name-$i"
   ip -n "$name" link add "port$i" type veth peer name eth0 netns "$name-$i"
   ip -n "$name" link set "port$i" master hub up
@@ -142,7 +145,8 @@ halt() {
 # Runs a command in the shell of root on server $1.
 inside() {
   nsenter --target "$(cat "$work/server$1/init")" --all --root --wd \
-    env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive bash -c "cd; ${*:2}" </dev/null
+    env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive \
+    LOCKSTEP_JAVA_OPTS="${LOCKSTEP_JAVA_OPTS:-}" bash -c "cd; ${*:2}" </dev/null
 }
 
 # The same, and shows it.

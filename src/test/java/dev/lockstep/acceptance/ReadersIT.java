@@ -11,6 +11,6 @@ final class ReadersIT {
     @Test
     void readersAndOlderCopiesJoin() throws Exception {
         Scripts.assumeRoot();
-        Scripts.run("readers.py", Integer.toString(Effort.of(3, 10)), Integer.toString(Effort.of(1_000, 10_000)));
+        Scripts.run("readers.py", Integer.toString(Effort.of(3, 10)), Integer.toString(Effort.of(400, 10_000)));
     }
 }

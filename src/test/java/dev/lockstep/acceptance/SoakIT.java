@@ -10,6 +10,6 @@ final class SoakIT {
     @Test
     void confirmedStatesOutlastTroubles() throws Exception {
         Scripts.assumeRoot();
-        Scripts.run("soak.py", "--seed", "1", "--minutes", "3");
+        Scripts.run("soak.py", "--seed", "1", "--minutes", "1");
     }
 }

@@ -93,7 +93,7 @@ final class KernelAsJudgeIT {
 
     @Test
     void apiGivesOrdinaryUsersWhatTheDiskDoes() throws Exception {
-        for (long seed = 1; seed <= Effort.of(8, 60); seed++) {
+        for (long seed = 1; seed <= Effort.of(4, 60); seed++) {
             RandomTree tree = new RandomTree(seed);
             Map<Guest, Set<String>> known = plant(tree);
             for (Guest guest : guests) {

@@ -25,7 +25,7 @@ final class BatchesIT {
 
     @Test
     void manyFilesArriveAlsoWhileAServerIsUnplugged() throws Exception {
-        try (Servers servers = Servers.with(3)) {
+        try (Servers servers = Servers.forLargeFiles(3)) {
             servers.server(2).logDetails();
             servers.server(3).logDetails();
             servers.startAll();

@@ -20,7 +20,7 @@ final class CatchingUpIT {
     @Test
     void newcomerIsReportedUntilItHasTheFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
-        try (Servers servers = Servers.with(2)) {
+        try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);
             Server two = servers.server(2);
             one.shell("echo small > shared/page; head -c 50000000 /dev/urandom > shared/video");

@@ -176,8 +176,10 @@ final class CrashIT {
         long wanted = leader.commitIndex() + 4 * SNAPSHOT_ENTRIES;
         AtomicInteger round = new AtomicInteger();
         Await.until("the log is cut", SOON, () -> {
-            area.write(cluster.node(1), "counter", new SelfDescribing("n1", round.incrementAndGet(), 300).bytes());
-            cluster.node(1).face().sync(false, SOON);
+            for (int i = 0; i < SNAPSHOT_ENTRIES / 2; i++) {
+                area.write(cluster.node(1), "counter", new SelfDescribing("n1", round.incrementAndGet(), 300).bytes());
+                cluster.node(1).face().sync(false, SOON);
+            }
             return leader.status().get("snapshotIndex").asLong() >= wanted;
         });
     }

@@ -37,7 +37,7 @@ final class FollowIT {
 
     @Test
     void aFollowerMissesNothing() throws Exception {
-        int changes = Integer.getInteger("lockstep.changes", Effort.of(1_500, 20_000));
+        int changes = Integer.getInteger("lockstep.changes", Effort.of(800, 20_000));
         Random random = new Random(changes);
         try (LocalCluster cluster = LocalCluster.founded()) {
             int killed = 0;

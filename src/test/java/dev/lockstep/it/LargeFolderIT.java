@@ -27,7 +27,7 @@ final class LargeFolderIT {
     @Test
     void newcomerIsReadyOnceItHasAllFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
-        try (Servers servers = Servers.with(2)) {
+        try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);
             Server two = servers.server(2);
             write(one.folder().resolve("uploads"));

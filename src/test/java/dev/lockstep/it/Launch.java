@@ -22,8 +22,11 @@ final class Launch {
             .toList();
 
     /// Takes those flags back, for tests of large files: the quick compiler alone hashes at a tenth of the speed.
-    static final List<String> BOTH_COMPILERS =
-            List.of("-XX:TieredStopAtLevel=4", "-XX:+UnlockDiagnosticVMOptions", "-XX:+AOTReplayTraining");
+    static final List<String> BOTH_COMPILERS = List.of(
+            "-XX:TieredStopAtLevel=4",
+            "-XX:CompileThresholdScaling=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:+AOTReplayTraining");
 
     private Launch() {}
 

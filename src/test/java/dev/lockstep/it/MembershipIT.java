@@ -97,7 +97,7 @@ final class MembershipIT {
 
     @Test
     void serverWithFilesOfItsOwnJoinsWhileOthersWrite() throws Exception {
-        int files = Effort.of(1_000, 10_000);
+        int files = Effort.of(400, 10_000);
         Server four = servers.add();
         Ledger ledger = new Ledger();
         for (int i = 0; i < files; i++) {

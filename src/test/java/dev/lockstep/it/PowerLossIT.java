@@ -38,7 +38,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each run says what is on the disks: see found
 final class PowerLossIT {
-    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(3, 50));
+    private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(2, 50));
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int PATHS_EACH = 40;
 

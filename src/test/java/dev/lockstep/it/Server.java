@@ -23,6 +23,7 @@ final class Server {
     private String address = "";
     private String logLevel = "INFO";
     private boolean isFar;
+    private List<String> flags = List.of();
     private @Nullable Process process;
 
     Server(Path parent, String namespace, int number) throws IOException {
@@ -56,6 +57,11 @@ final class Server {
     /// From its next start on, its node takes all others for far.
     void beFar() {
         isFar = true;
+    }
+
+    /// From its next start on, its node runs with [Launch#BOTH_COMPILERS].
+    void useBothCompilers() {
+        flags = Launch.BOTH_COMPILERS;
     }
 
     Path configuration() {
@@ -134,7 +140,7 @@ final class Server {
             throw new IllegalStateException(this + " is running");
         }
         Files.deleteIfExists(output());
-        ProcessBuilder builder = new ProcessBuilder(inside(Launch.program(List.of(arguments))));
+        ProcessBuilder builder = new ProcessBuilder(inside(Launch.program(flags, List.of(arguments))));
         builder.environment().put("LC_ALL", "C.UTF-8");
         builder.environment().put("LOCKSTEP_LOG", logLevel);
         if (isFar) {

@@ -55,6 +55,13 @@ final class Servers implements AutoCloseable {
         }
     }
 
+    /// For tests that hash or encrypt many megabytes, which only the second compiler does quickly.
+    static Servers forLargeFiles(int count) throws IOException, InterruptedException {
+        Servers servers = with(count);
+        servers.all.forEach(Server::useBothCompilers);
+        return servers;
+    }
+
     /// One more, connected to all others.
     Server add() throws IOException, InterruptedException {
         int number = all.size() + 1;

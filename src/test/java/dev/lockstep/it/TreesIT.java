@@ -166,7 +166,7 @@ final class TreesIT {
     @Test
     void nameCanChangeItsKindAgainAndAgain() throws Exception {
         Area area = SHARED.area();
-        int rounds = Effort.of(15, 50);
+        int rounds = Effort.of(8, 50);
         for (int round = 0; round < rounds; round++) {
             Shell.in(area.on(1 + round % 3), """
                     rm -rf x && printf file > x

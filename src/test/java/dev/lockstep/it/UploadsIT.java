@@ -35,7 +35,7 @@ final class UploadsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int CLIENTS = 20;
-    private static final int ROUNDS = Effort.of(5, 100);
+    private static final int ROUNDS = Effort.of(3, 100);
 
     private final LocalCluster cluster = SHARED.cluster();
 

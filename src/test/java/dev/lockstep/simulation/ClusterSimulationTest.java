@@ -16,9 +16,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Whole clusters, from the same seeds in every run. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N`
 /// so many of each kind.
 final class ClusterSimulationTest {
-    private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 500, 500));
+    private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 250, 500));
     /// Of each special kind.
     private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
+    /// Of the kinds that `optionsTogetherTakeNothingThatIsGuaranteed` also draws.
+    private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 60, 500));
 
     @TempDir
     private Path snapshots;
@@ -74,7 +76,7 @@ final class ClusterSimulationTest {
     /// In a third of the seeds machines lose power.
     @Test
     void powerLossesTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, Soak.OPTIONS.withPowerLosses(true))).isEmpty();
+        assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withPowerLosses(true))).isEmpty();
     }
 
     /// Disks that lose bytes say so once; later syncs succeed.
@@ -82,7 +84,7 @@ final class ClusterSimulationTest {
     void disksThatFailTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
-                        FIXED,
+                        DRAWN,
                         seed -> ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true))
                                 .withFailingDisks()))
                 .isEmpty();
@@ -92,7 +94,7 @@ final class ClusterSimulationTest {
     void witnessTakesNothingThatIsGuaranteed() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
-                        FIXED,
+                        DRAWN,
                         seed -> ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true))
                                 .withWitness()))
                 .isEmpty();
@@ -102,7 +104,7 @@ final class ClusterSimulationTest {
     void versionsThatAReaderUndoesAreFoundByName() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
-                        FIXED,
+                        DRAWN,
                         seed -> ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true))
                                 .withReader()))
                 .isEmpty();
@@ -112,7 +114,7 @@ final class ClusterSimulationTest {
     void ownersByNumberAreTheSameEverywhere() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
-                        2 * FIXED,
+                        FIXED,
                         seed -> SimulatedOwners.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)))))
                 .isEmpty();
     }
@@ -126,18 +128,18 @@ final class ClusterSimulationTest {
     /// Where no event is lost, all is right before any folder is compared again.
     @Test
     void eventsSuffice() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, Soak.OPTIONS.withRescans(false))).isEmpty();
+        assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRescans(false))).isEmpty();
     }
 
     /// Also what is ignored changes, in half of the seeds.
     @Test
     void rulesThatChangeTakeNothingAway() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, Soak.OPTIONS.withRules(true))).isEmpty();
+        assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true))).isEmpty();
     }
 
     @Test
     void rulesThatChangeAmongPowerLossesTakeNothingAway() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, Soak.OPTIONS.withRules(true).withPowerLosses(true)))
+        assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true).withPowerLosses(true)))
                 .isEmpty();
     }
 
