@@ -156,7 +156,7 @@ final class LocalBarriers implements TurnTaker {
 
     /// Such a file is in this folder, but not in the catalog.
     private boolean hasUncommittedSurvivor(Subtree subtree) {
-        return steps.survivors().stream()
+        return observation.survivors().stream()
                 .anyMatch(
                         file -> !needsNoWait(file) && files.path(file, subtree).isPresent());
     }

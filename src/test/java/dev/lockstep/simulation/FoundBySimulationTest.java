@@ -1225,4 +1225,48 @@ final class FoundBySimulationTest {
         happens(3023.222, new Happening.PowerLostEverywhere());
         assertHolds(new Setting(9100671, 4, 1000000, true, 5, 200000000, true, true, false, true));
     }
+
+    /// The first node deletes a directory that the third one has moved. Its file stays there, and is committed again.
+    @Test
+    void syncFromAllWaitsForADeletedFileThatWasMovedAlong() {
+        acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
+        acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
+        acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
+        happens(4964.624, new Happening.Gathers(3, 189256));
+        happens(5015.185, new Happening.Gathers(1, 1044474));
+        acts(5016.033, 1, new UserStep.Rename(at("b"), at("t"), RenameMode.REPLACE), 19);
+        happens(5016.033, new Happening.Gathers(2, 645548));
+        acts(5016.131, 1, new UserStep.MakeDirectories(at("b/a")), 11);
+        acts(5016.131, 1, new UserStep.Rename(at("t"), at("b/a/b"), RenameMode.REPLACE), 0);
+        acts(6800.696, 1, new UserStep.Rename(at("b"), at("a"), RenameMode.EXCHANGE), 0);
+        happens(12103.314, new Happening.Killed(3, 55));
+        happens(12153.314, new Happening.Started(3));
+        acts(12361.992, 3, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        acts(12361.992, 3, new UserStep.MakeDirectories(at("a")), 10);
+        acts(12370.426, 3, new UserStep.Rename(at("t"), at("a/b"), RenameMode.NO_REPLACE), 0);
+        happens(12444.537, new Happening.CutOff(3));
+        acts(12884.065, 3, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 24);
+        acts(12884.065, 3, new UserStep.Write(9000014, 9000015, 4500), 17);
+        happens(13266.497, new Happening.Gathers(3, 339262));
+        acts(15744.218, 1, new UserStep.RemoveTree(at("a")), 0);
+        assertHolds(new Setting(9715810, 3, 4000000, false, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
+
+    /// The second node has no leases, and a program writes to the file that it has linked into its history.
+    @Test
+    void oldVersionIsCopiedAgainAfterALateWriteHasDestroyedIt() {
+        acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
+        acts(700.263, 3, new UserStep.MakeSymlink(at("a/a/a"), "b/a/2"), 14);
+        acts(1347.117, 4, new UserStep.Rename(at("a/a"), at("a/a.1"), RenameMode.REPLACE), 0);
+        acts(1347.117, 4, new UserStep.Open(9000003, at("a/a"), UserStep.Opening.APPEND), 5);
+        acts(1347.117, 4, new UserStep.Write(9000003, 9000004, 4500), 5);
+        acts(1347.117, 2, new UserStep.Export(at("a/a"), 9000005, 1), 2);
+        acts(2003.080, 4, new UserStep.Close(9000003), 3);
+        acts(2119.117, 1, new UserStep.Open(9000008, at("a/a"), UserStep.Opening.EXISTING), 0);
+        acts(2679.124, 2, new UserStep.Open(9000010, at("a/a"), UserStep.Opening.EXISTING), 0);
+        happens(2982.567, new Happening.Gathers(1, 343165));
+        acts(3236.461, 1, new UserStep.WriteBack(9000008, 9000009), 0);
+        acts(4626.143, 2, new UserStep.WriteBack(9000010, 9000011), 0);
+        assertHolds(new Setting(9717275, 4, 1, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
+    }
 }
