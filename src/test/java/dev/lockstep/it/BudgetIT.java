@@ -43,7 +43,8 @@ final class BudgetIT {
 
     @Test
     void workForOneFileStaysWithinItsBudget() throws Exception {
-        try (LocalCluster cluster = LocalCluster.founded()) {
+        // Nodes that compile late are slower in the first burst, and their batches fall differently.
+        try (LocalCluster cluster = LocalCluster.founded(List.of("-XX:CompileThresholdScaling=1"))) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
             sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);
