@@ -30,8 +30,9 @@
     <!-- Page faults and TLB misses are expensive in a virtual machine. Huge pages save about a tenth of the processor time. -->
     <memory.flags>-XX:+UseTransparentHugePages</memory.flags>
     <!-- For the programs that integration tests start. They end before it would pay to compile what the training has found hot,
-         or what they run only a few hundred times. They share the pages of their cache if it is not moved to a random address. -->
-    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 ${memory.flags}</lockstep.it.flags>
+         or what they run only a few hundred times. They share the pages of their cache if it is not moved to a random address.
+         With the flight recorder, each node parses its settings when Ratis registers an MBean; packages do not contain it. -->
+    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder ${memory.flags}</lockstep.it.flags>
     <!-- Test processes at a time, each with one class after the other. Integration tests wait for a third of their time. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>

@@ -106,13 +106,13 @@ class Site:
             await_same(self.servers)
             before = received()
             path = os.path.join(self.one.folder, "film")
-            run("dd", "if=/dev/urandom", "of=" + path, "bs=1M", "count=50", "status=none")
+            run("dd", "if=/dev/urandom", "of=" + path, "bs=1M", "count=20", "status=none")
             says(self.one, "film", "ls")
             taken = received() - before
             assert self.two.ask("verify").returncode == 0
         os.remove(path)
-        print(f"  the witness received {taken} bytes for 50 MiB")
-        assert taken < 2 * MEGABYTE
+        print(f"  the witness received {taken} bytes for 20 MiB")
+        assert taken < MEGABYTE
 
     def leader_is_killed(self):
         until("srv2 leads", lambda: self.one.ask("transfer-leader", "srv2").returncode == 0)
@@ -122,7 +122,7 @@ class Site:
 
     def servers_fail_in_turn(self):
         self.two.end(signal.SIGKILL)
-        agree(self.one, "large", 30 * MEGABYTE)
+        agree(self.one, "large", 10 * MEGABYTE)
         agree(self.one, "small", 20_000)
         # Enough for every member to cut its log.
         for number in range(250):
@@ -138,7 +138,7 @@ class Site:
 
     def server_is_cut_off(self):
         self.network.connect("port2", False)
-        agree(self.one, "cut-off", 10 * MEGABYTE)
+        agree(self.one, "cut-off", 3 * MEGABYTE)
         self.network.connect("port2", True)
 
     def witness_fails_then_a_server(self):

@@ -17,6 +17,7 @@ final class Await {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
 
     private static final Duration LAST_PAUSE = Duration.ofMillis(250);
+    private static final Duration COMMAND_PAUSE = Duration.ofMillis(1500);
     private static final Duration SLACK = Duration.ofMinutes(1);
 
     private Await() {}
@@ -27,6 +28,16 @@ final class Await {
 
     static void untilAsserted(String fact, Duration atMost, ThrowingRunnable look) {
         patient(fact, atMost).untilAsserted(look);
+    }
+
+    /// For checks that start a command of Lockstep, which takes about a second of processor time.
+    static void byCommand(String fact, Duration atMost, Callable<Boolean> look) {
+        patient(fact, atMost).pollInterval(COMMAND_PAUSE).until(look);
+    }
+
+    /// As [#byCommand], until an assertion holds.
+    static void assertedByCommand(String fact, Duration atMost, ThrowingRunnable look) {
+        patient(fact, atMost).pollInterval(COMMAND_PAUSE).untilAsserted(look);
     }
 
     /// The fact holds now and for as long as said.

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class CorruptionIT {
     @RegisterExtension
-    static final SharedCluster SHARED =
-            new SharedCluster("-Dlockstep.snapshotTriggerEntries=30", "-Dlockstep.segmentBytesMax=8192");
+    static final SharedCluster SHARED = new SharedCluster(
+                    "-Dlockstep.snapshotTriggerEntries=30", "-Dlockstep.segmentBytesMax=8192")
+            .embedding(1, 3);
 
     private static final String REPAIRED = "repaired, or not needed";
     private static final int SEGMENT_HEADER_BYTES = 8;

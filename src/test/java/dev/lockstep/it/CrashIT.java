@@ -259,7 +259,8 @@ final class CrashIT {
     /// While a large file is placed the old one is whole; then nothing is left over.
     @Test
     void killWhileLargeFileIsPlacedLeavesTheOldOneWhole() throws Exception {
-        byte[] old = new SelfDescribing("n1", 1, 40_000_000).bytes();
+        int length = Effort.of(10_000_000, 40_000_000);
+        byte[] old = new SelfDescribing("n1", 1, length).bytes();
         area.write(cluster.node(1), "large", old);
         area.awaitSameAndKept(SOON);
         Node victim = cluster.node(3);
@@ -267,10 +268,10 @@ final class CrashIT {
         victim.startWith(List.of("-Dlockstep.failpoints=receiving.synced=panic"));
         victim.start();
         cluster.awaitReady(victim);
-        area.write(cluster.node(1), "large", new SelfDescribing("n1", 2, 40_000_001).bytes());
+        area.write(cluster.node(1), "large", new SelfDescribing("n1", 2, length + 1).bytes());
         assertThat(victim.awaitEnd().code()).isEqualTo(KILLED);
         assertThat(SelfDescribing.of(Files.readAllBytes(area.on(victim).resolve("large"))))
-                .contains(new SelfDescribing("n1", 1, 40_000_000));
+                .contains(new SelfDescribing("n1", 1, length));
         victim.startWith(List.of());
         victim.start();
         judge("a kill while a large file was received");

@@ -26,7 +26,7 @@ final class DeepVerifyIT {
 
     @BeforeEach
     void found() throws Exception {
-        cluster = LocalCluster.planned(Decay.memory(), 3, List.of());
+        cluster = LocalCluster.planned(Decay.memory(), 3, List.of()).embedding(1, 2, 3);
         cluster.startAll();
         cluster.awaitSame(SOON);
     }

@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,7 +189,7 @@ final class DeletionProofIT {
     private void unmountUnderNodes(Path real, Path home) throws Exception {
         cluster.startAll();
         cluster.awaitSame(SOON);
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < Effort.of(1, 3); round++) {
             Node node = cluster.node(1 + round);
             Thread scanning = Thread.ofPlatform().start(() -> scanQuietly(node));
             Shell.in(real, "umount -l '" + home + "'");

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EraseIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster("-Dlockstep.segmentBytesMax=1048576");
+    static final SharedCluster SHARED = new SharedCluster("-Dlockstep.segmentBytesMax=1048576").embedding(1, 3);
 
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String PADDING = "# padding\n".repeat(10_000);

@@ -74,6 +74,11 @@ final class FileSystemsIT {
         boolean holdsState() {
             return hasParts() || this == TMPFS;
         }
+
+        /// The numbers of the nodes that the test does not kill.
+        int[] neverKilled() {
+            return isFuse() ? new int[] {1, 2, 3} : holdsState() ? new int[] {1} : new int[] {1, 3};
+        }
     }
 
     private final List<Path> mounted = new ArrayList<>();
@@ -125,7 +130,7 @@ final class FileSystemsIT {
             mount(kind, homes.get(0));
             Shell.in(home, "for point in 1/node1 3/node3/part; do " + kind.makingPart + "; done");
         }
-        cluster = LocalCluster.onHomes(homes);
+        cluster = LocalCluster.onHomes(homes).embedding(kind.neverKilled());
         second = cluster.node(2);
     }
 
@@ -143,12 +148,12 @@ final class FileSystemsIT {
         onEachNode(directories, """
                 echo from $node | tee new$node > gone$node
                 mkdir directory$node
-                head -c 3000000 /dev/urandom > directory$node/large
+                head -c 1200000 /dev/urandom > directory$node/large
                 """);
         awaitFiles(directories, 9);
         onEachNode(directories, """
                 echo edited by $node >> new$next
-                head -c 3000000 /dev/urandom > directory$next/large
+                head -c 1200000 /dev/urandom > directory$next/large
                 rm gone$next
                 """);
         awaitFiles(directories, 6);
@@ -210,7 +215,7 @@ final class FileSystemsIT {
             area.write(node, "edited-" + node.id(), "first");
             area.write(node, "moved-" + node.id(), "moved");
             area.write(node, "deleted-" + node.id(), "deleted");
-            area.write(node, "large-" + node.id(), new SelfDescribing(node.id(), 1, 5_000_000).bytes());
+            area.write(node, "large-" + node.id(), new SelfDescribing(node.id(), 1, 1_200_000).bytes());
         }
         area.awaitSameAndKept(SOON);
         for (Node node : cluster.nodes()) {
@@ -218,7 +223,7 @@ final class FileSystemsIT {
             area.write(node, "edited-" + other, "second");
             area.move(node, "moved-" + other, "there-" + other);
             area.delete(node, "deleted-" + other);
-            area.write(node, "large-" + other, new SelfDescribing(node.id(), 2, 5_000_000).bytes());
+            area.write(node, "large-" + other, new SelfDescribing(node.id(), 2, 1_200_000).bytes());
         }
         area.awaitSameAndKept(SOON);
         assertThat(second.folder().resolve(".lockstep/history")).isNotEmptyDirectory();

@@ -28,7 +28,7 @@ final class FoundingIT {
 
     @Test
     void foldersThatHoldFilesAreMergedAndNothingIsLost() throws Exception {
-        try (LocalCluster cluster = LocalCluster.planned(3);
+        try (LocalCluster cluster = LocalCluster.planned(3).embedding(1, 2, 3);
                 var _ = new Report(cluster)) {
             List<String> paths = new ArrayList<>(List.of("common.txt", "equal.txt", "d", "d/from1", "d/from2"));
             for (int i = 0; i < 100; i++) {
@@ -62,7 +62,7 @@ final class FoundingIT {
     /// Decision 13 of the design: founding waits for all and survives a kill.
     @Test
     void foundingWaitsForAllAndSurvivesKill() throws Exception {
-        try (LocalCluster cluster = LocalCluster.planned(3);
+        try (LocalCluster cluster = LocalCluster.planned(3).embedding(3);
                 var _ = new Report(cluster)) {
             cluster.node(1).start();
             cluster.node(2).start();

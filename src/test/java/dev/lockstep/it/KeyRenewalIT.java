@@ -70,7 +70,7 @@ final class KeyRenewalIT {
         Files.delete(doomed);
         Files.writeString(two.folder().resolve("meanwhile"), "saved between the keys");
         two.begin("node");
-        Await.until(
+        Await.byCommand(
                 "it votes with another key",
                 SOON,
                 () -> line(two, one).contains(" votes ") && !line(two, one).endsWith(before));
@@ -102,7 +102,7 @@ final class KeyRenewalIT {
                     .allMatch(one -> one.code() == 0 || one.output().contains("one at a time"));
         }
         for (Server server : all) {
-            Await.until(server + " votes", SOON, () -> line(server, server).contains(" votes "));
+            Await.byCommand(server + " votes", SOON, () -> line(server, server).contains(" votes "));
             Files.writeString(server.folder().resolve("of " + server), "with the new key");
             server.done("sync");
         }
@@ -119,7 +119,7 @@ final class KeyRenewalIT {
     private static void renew(Server renewed, Server other, String role) throws Exception {
         String before = store(renewed, other);
         String told = renewed.done("renew-key");
-        Await.until("the other lists it", SOON, () -> line(renewed, other).contains(" " + role + " "));
+        Await.byCommand("the other lists it", SOON, () -> line(renewed, other).contains(" " + role + " "));
         assertThat(told).endsWith(store(renewed, other)).doesNotContain(before);
     }
 

@@ -92,7 +92,7 @@ final class LinesIT {
         Await.until("the limit is read", SOON, () -> one.log().contains("rates have changed"));
         Files.write(one.folder().resolve("video.mov"), video);
 
-        Await.untilAsserted(
+        Await.assertedByCommand(
                 "the transfer is shown",
                 SOON,
                 () -> assertThat(one.run("status").output())
@@ -130,7 +130,7 @@ final class LinesIT {
                 "another server leads", SOON, () -> Files.exists(three.folder().resolve("meanwhile")));
         two.start("node");
 
-        Await.untilAsserted(
+        Await.assertedByCommand(
                 "server2 leads",
                 SOON,
                 () -> assertThat(one.run("status").output()).containsPattern("server2 +leader"));

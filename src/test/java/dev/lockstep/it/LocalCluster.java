@@ -1,7 +1,6 @@
 package dev.lockstep.it;
 
 import dev.lockstep.ports.FreePorts;
-import dev.lockstep.state.InvalidConfiguration;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -23,7 +22,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A cluster on this machine, one process per node, in a directory of its own that is deleted at the end.
+/// A cluster on this machine, by default with one process per node. Its directory is deleted at the end.
 final class LocalCluster implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(1);
     private static final Duration BARRIER_MAX = Duration.ofSeconds(10);
@@ -31,9 +30,12 @@ final class LocalCluster implements AutoCloseable {
 
     private final Path home;
     private final List<Node> nodes;
+    private final List<String> flags;
+    private final List<String> setProperties = new ArrayList<>();
     private final Thread lastWill = new Thread(this::end);
 
-    private LocalCluster(Path home, List<Node> nodes) {
+    private LocalCluster(Path home, List<Node> nodes, List<String> flags) {
+        this.flags = List.copyOf(flags);
         this.home = home;
         this.nodes = List.copyOf(nodes);
         Runtime.getRuntime().addShutdownHook(lastWill);
@@ -75,7 +77,7 @@ final class LocalCluster implements AutoCloseable {
             Files.createDirectories(node.folder());
             nodes.add(node);
         }
-        return new LocalCluster(home, nodes);
+        return new LocalCluster(home, nodes, flags);
     }
 
     /// Three nodes, ready.
@@ -84,8 +86,9 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /// @param flags of each node's virtual machine, besides the usual ones
-    static LocalCluster founded(List<String> flags) throws IOException {
-        LocalCluster cluster = planned(3, flags);
+    /// @param embedded see [#embedding]
+    static LocalCluster founded(List<String> flags, int... embedded) throws IOException {
+        LocalCluster cluster = planned(3, flags).embedding(embedded);
         try {
             cluster.startAll();
             return cluster;
@@ -96,14 +99,21 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Three [EmbeddedNode]s, ready.
-    static LocalCluster foundedInThisJvm() throws IOException, InvalidConfiguration {
-        LocalCluster cluster = planned(3);
-        for (Node node : cluster.nodes()) {
-            node.startInThisJvm();
+    /// Runs the nodes with these numbers as [EmbeddedNode]s, which saves most of their processor time. A node needs a
+    /// process only if the test kills, pauses, limits or measures it. The system properties among the cluster's
+    /// flags are set in this JVM until the cluster is closed.
+    LocalCluster embedding(int... numbers) {
+        for (int number : numbers) {
+            node(number).embed();
         }
-        cluster.awaitReady();
-        return cluster;
+        for (String flag : flags) {
+            if (numbers.length > 0 && flag.startsWith("-D")) {
+                String[] property = flag.substring(2).split("=", 2);
+                System.setProperty(property[0], property[1]);
+                setProperties.add(property[0]);
+            }
+        }
+        return this;
     }
 
     Path home() {
@@ -308,10 +318,10 @@ final class LocalCluster implements AutoCloseable {
         return String.join("\n", lines);
     }
 
-    private void killAll() {
+    private void discardAll() {
         for (Node node : nodes) {
             try {
-                node.kill9();
+                node.discard();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -320,13 +330,14 @@ final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        killAll();
+        discardAll();
+        setProperties.forEach(System::clearProperty);
         Runtime.getRuntime().removeShutdownHook(lastWill);
         Files.walkFileTree(home, new Deletion());
     }
 
     private void end() {
-        killAll();
+        discardAll();
         try {
             Files.walkFileTree(home, new Deletion());
         } catch (IOException e) {

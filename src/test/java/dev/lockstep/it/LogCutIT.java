@@ -11,7 +11,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -21,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Nodes whose log keeps few entries: who was away for longer gets a snapshot.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@SuppressWarnings("NullAway.Init") // each test starts its cluster
 final class LogCutIT {
     private static final List<String> LOW_LIMITS =
             List.of("-Dlockstep.snapshotTriggerEntries=40", "-Dlockstep.segmentBytesMax=16384");
@@ -32,9 +32,9 @@ final class LogCutIT {
     private LocalCluster cluster;
     private Area area;
 
-    @BeforeEach
-    void start() throws IOException {
-        cluster = LocalCluster.planned(3, LOW_LIMITS);
+    /// @param embedded the nodes that the test does not kill
+    private void start(int... embedded) throws IOException {
+        cluster = LocalCluster.planned(3, LOW_LIMITS).embedding(embedded);
         cluster.startAll();
         area = Area.open(cluster, "area");
     }
@@ -53,7 +53,8 @@ final class LogCutIT {
 
     @Test
     void nodeThatWasAwayForLongCatchesUpAndNothingIsLost() throws Exception {
-        Node away = cluster.followers().getFirst();
+        start(1, 2);
+        Node away = cluster.node(3);
         writeBefore(away);
         long followedTo = away.commitIndex();
         long killedAt = kill(away);
@@ -117,6 +118,7 @@ final class LogCutIT {
     /// Whoever sends the snapshot dies while it is sent, and just after it has come.
     @Test
     void leaderThatIsKilledDuringTheInstallDoesNoHarm() throws Exception {
+        start();
         for (int round = 0; round < 2; round++) {
             Node away = cluster.followers().getFirst();
             long killedAt = kill(away);
@@ -142,6 +144,7 @@ final class LogCutIT {
     /// Also without any edit, and a store that was replaced stays out for ever.
     @Test
     void nodeThatLostEverythingIsReplacedTwice() throws Exception {
+        start(1, 2);
         writeUntilCut(RaftDirectory.of(cluster.node(1)).firstKeptIndex() + 60);
         area.awaitSameAndKept(SOON);
         Node lost = cluster.node(3);
@@ -200,6 +203,7 @@ final class LogCutIT {
 
     @Test
     void logDoesNotGrowAtRestAndKeepsFewFiles() throws Exception {
+        start(1, 2, 3);
         writeUntilCut(300);
         area.awaitSameAndKept(SOON);
         awaitRest(Duration.ofSeconds(8));

@@ -47,7 +47,7 @@ final class LostMajorityIT {
             assertThat(left.folder().resolve("committed")).hasContent("on all three");
             assertThat(left.face().history("waiting").get("revisions")).hasSize(1);
 
-            Await.untilAsserted(
+            Await.assertedByCommand(
                     "the file without bytes is named",
                     SOON,
                     () -> assertThat(Launch.command(left.folder(), "status", "--api", left.http())

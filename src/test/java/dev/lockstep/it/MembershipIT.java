@@ -12,21 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Servers that come, go, move and are cut off, while people work in their folders.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the tests that leave their cluster to the next one come first
 final class MembershipIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     /// What keeps a service from being started again.
     private static final int NEEDS_SOMEBODY = 7;
+
+    /// The cluster of a test that has passed without changing its members.
+    private static @Nullable Servers reusable;
 
     private Servers servers;
     private Server one;
@@ -40,18 +49,34 @@ final class MembershipIT {
     @BeforeEach
     void startThree() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
-        servers = Servers.with(3);
+        Servers running = reusable;
+        reusable = null;
+        servers = running == null ? Servers.with(3) : running;
         one = servers.server(1);
         two = servers.server(2);
         three = servers.server(3);
-        servers.startAll();
+        if (running == null) {
+            servers.startAll();
+        }
     }
 
     @AfterEach
     void remove() {
-        if (servers != null) {
+        if (servers != null && reusable == null) {
             servers.close();
         }
+    }
+
+    @AfterAll
+    static void removeReusable() {
+        if (reusable != null) {
+            reusable.close();
+            reusable = null;
+        }
+    }
+
+    private void leaveToNextTest() {
+        reusable = servers;
     }
 
     private static void write(Server server, String name, String text) throws IOException {
@@ -69,6 +94,7 @@ final class MembershipIT {
     }
 
     @Test
+    @Order(1)
     void editsOnBothSidesOfACutAreKept() throws Exception {
         write(one, "common", "before");
         Servers.awaitSame(SOON, one, two, three);
@@ -93,6 +119,7 @@ final class MembershipIT {
         TreeImage image = TreeImage.ofFolder(one.folder());
         ledger.assertKept(image, "server1");
         assertThat(image.items()).containsKeys("only%20" + alone, "only%20" + others.get(0));
+        leaveToNextTest();
     }
 
     @Test
@@ -107,12 +134,12 @@ final class MembershipIT {
         }
         Servers.awaitSame(SOON, one, two, three);
         try (Rhythm _ = Rhythm.start(
-                Duration.ofMillis(10),
+                Duration.ofMillis(Effort.of(40, 10)),
                 Integer.MAX_VALUE,
                 i -> write(i % 2 == 0 ? one : two, "load" + i % 2, "version " + i))) {
             four.beginToJoin(one.invite());
             Pattern votes = Pattern.compile("server4 .* votes");
-            Await.until(
+            Await.byCommand(
                     "it votes", SOON, () -> votes.matcher(one.done("members")).find());
         }
         // All that was there before it came is there before it votes.
@@ -177,6 +204,7 @@ final class MembershipIT {
     }
 
     @Test
+    @Order(3)
     void cloneOfARunningServerIsRefusedAndToldSo() throws Exception {
         Path home = three.folder().getParent();
         Path image = servers.home().resolve("image");
@@ -196,9 +224,11 @@ final class MembershipIT {
         assertThat(one.done("members")).contains(three.address()).doesNotContain(clone.address());
         write(three, "original", "still commits");
         Servers.awaitSame(SOON, one, two, three);
+        leaveToNextTest();
     }
 
     @Test
+    @Order(4)
     void leaderIsRemovedWhileItRuns() throws Exception {
         Server leader = leader();
         List<Server> staying = new ArrayList<>(List.of(one, two, three));
@@ -273,6 +303,7 @@ final class MembershipIT {
     }
 
     @Test
+    @Order(2)
     void nothingThatIsInFilesCanBeReadOnTheWire() throws Exception {
         String secret = "a text that only the folders may show";
         Path wire = Files.createTempFile("lockstep-wire", ".bytes");
@@ -291,6 +322,7 @@ final class MembershipIT {
             capture.destroyForcibly().waitFor();
             Files.delete(wire);
         }
+        leaveToNextTest();
     }
 
     private static String text(Path file) throws IOException {

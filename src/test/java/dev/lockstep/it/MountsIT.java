@@ -34,7 +34,7 @@ final class MountsIT {
     void close() throws Exception {
         if (cluster != null) {
             for (Node node : cluster.nodes()) {
-                node.kill9();
+                node.discard();
             }
         }
         for (Path mount : mounted.reversed()) {
@@ -96,19 +96,19 @@ final class MountsIT {
         Node first = cluster.node(1);
         Node second = cluster.node(2);
         Shell.in(first.folder(), "for i in $(seq 9); do echo photo $i > photos/p$i; done");
+        Path triggers = Files.createDirectory(home.resolve("triggers"));
+        first.startWith(CrashIT.armed(triggers));
         cluster.startAll();
         awaitSamePhotos("photos/p9");
         int round = 0;
         for (String place : List.of("staging.named", "placing.exchanged", "placing.recorded", "placing.removed")) {
             round++;
-            first.term();
-            first.startWith(List.of("-Dlockstep.failpoints=" + place + "=panic"));
-            cluster.startAll();
+            Path trigger = Files.createFile(triggers.resolve(place));
             Shell.in(
                     second.folder(),
                     "echo edit %d > photos/p%d; mv photos/p%d p%d".formatted(round, round, round + 4, round));
             Await.until("the node has died at " + place, SOON, () -> !first.isAlive());
-            first.startWith(List.of());
+            Files.delete(trigger);
             cluster.startAll();
             awaitSamePhotos("photos/p" + round);
             assertThat(first.folder().resolve("photos/p" + round)).hasContent("edit " + round);
@@ -119,7 +119,7 @@ final class MountsIT {
 
     private Path photosOnADisk() throws Exception {
         Assumptions.assumeTrue(Disk.isPossible(), "no disk can be mounted here");
-        cluster = LocalCluster.planned(2);
+        cluster = LocalCluster.planned(2).embedding(2);
         Files.createDirectory(cluster.node(1).folder().resolve("photos"));
         Path image = home.resolve("photos.image");
         Shell.in(home, "truncate -s 32M photos.image && mkfs.ext4 -q -F photos.image");

@@ -32,6 +32,7 @@ final class Node {
     private final Face face;
     private @Nullable Process process;
     private boolean isStopped;
+    private boolean isEmbedded;
     private Path output;
     private List<String> nextFlags = List.of();
     private List<String> runningFlags = List.of();
@@ -90,17 +91,23 @@ final class Node {
         return isAlive() && runningFlags.equals(more);
     }
 
-    /// Starts the process by the one command that starts it every time.
-    void start() throws IOException {
-        startUnder(List.of());
+    /// From now on, [#start] runs the node as an [EmbeddedNode].
+    void embed() {
+        isEmbedded = true;
     }
 
-    /// As [#start], through a program that runs its arguments in the same process.
-    void startUnder(List<String> prefix) throws IOException {
-        if (isAlive()) {
-            throw new IllegalStateException(id + " is running");
+    /// Starts the node with the same settings every time.
+    void start() throws IOException {
+        if (isEmbedded) {
+            startEmbedded();
+        } else {
+            startUnder(List.of());
         }
-        Files.createDirectories(folder());
+    }
+
+    /// Starts the node as a process, through a program that runs its arguments in the same process.
+    void startUnder(List<String> prefix) throws IOException {
+        prepareStart();
         List<String> command = new ArrayList<>(prefix);
         command.addAll(
                 Launch.program(Stream.concat(flags.stream(), nextFlags.stream()).toList(), arguments()));
@@ -114,10 +121,21 @@ final class Node {
                 .start();
     }
 
-    /// Starts the node as an [EmbeddedNode].
-    void startInThisJvm() throws InvalidConfiguration {
-        process = new EmbeddedNode(
-                new NodeConfig(new NodeId(id), folder(), state(), Peers.parse(peers), Address.parse(http)), log());
+    private void startEmbedded() throws IOException {
+        prepareStart();
+        try {
+            process = new EmbeddedNode(
+                    new NodeConfig(new NodeId(id), folder(), state(), Peers.parse(peers), Address.parse(http)), log());
+        } catch (InvalidConfiguration invalid) {
+            throw new IllegalStateException(invalid);
+        }
+    }
+
+    private void prepareStart() throws IOException {
+        if (isAlive()) {
+            throw new IllegalStateException(id + " is running");
+        }
+        Files.createDirectories(folder());
     }
 
     boolean isAlive() {
@@ -130,6 +148,14 @@ final class Node {
     }
 
     void kill9() throws InterruptedException {
+        if (process instanceof EmbeddedNode && isAlive()) {
+            throw new IllegalStateException(id + " is embedded, so it cannot be killed");
+        }
+        discard();
+    }
+
+    /// Stops the node in the quickest way, after a test.
+    void discard() throws InterruptedException {
         if (process != null) {
             process.destroyForcibly().waitFor();
         }
@@ -243,6 +269,9 @@ final class Node {
 
     /// The stacks of all threads, with the locks they wait for; or why there are none.
     String threads() {
+        if (process instanceof EmbeddedNode) {
+            return "--- " + id + " is embedded";
+        }
         Path dump = home.resolve(id + ".threads");
         try {
             diagnose("Thread.dump_to_file -overwrite " + dump);

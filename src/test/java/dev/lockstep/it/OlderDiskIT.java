@@ -27,8 +27,8 @@ final class OlderDiskIT {
 
     @BeforeEach
     void fill() throws Exception {
-        cluster = LocalCluster.founded();
-        older = cluster.followers().getFirst();
+        cluster = LocalCluster.founded(List.of(), 1, 2);
+        older = cluster.node(3);
         aside = Files.createDirectory(cluster.home().resolve("aside"));
         for (int i = 0; i < FILES; i++) {
             write("d" + i % 2 + "/f" + i, "yesterday " + i);

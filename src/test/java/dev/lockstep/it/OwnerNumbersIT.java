@@ -105,7 +105,7 @@ final class OwnerNumbersIT {
     /// The third node hears of it by a snapshot.
     @Test
     void runningClusterSwitchesByOneCommandAndConvertsOnRequest() throws Exception {
-        try (LocalCluster cluster = LocalCluster.planned(3, SHORT_LOG)) {
+        try (LocalCluster cluster = LocalCluster.planned(3, SHORT_LOG).embedding(1, 2, 3)) {
             Node first = cluster.node(1);
             Node away = cluster.node(3);
             cluster.startAll();

@@ -16,6 +16,8 @@ import org.awaitility.core.ConditionTimeoutException;
 final class Servers implements AutoCloseable {
     private static final AtomicInteger NETWORKS = new AtomicInteger();
     private static final Path HERE = Path.of("/");
+    /// A busy disk that discards freed blocks needs minutes for a large folder.
+    private static final Duration DELETION_PATIENCE = Duration.ofMinutes(10);
 
     private final String network = "lockstep-" + ProcessHandle.current().pid() + "-" + NETWORKS.incrementAndGet();
     private final List<Server> all = new ArrayList<>();
@@ -146,7 +148,8 @@ final class Servers implements AutoCloseable {
                 server.kill();
                 Shell.in(HERE, "ip netns del " + server.namespace() + " || true");
             }
-            Shell.in(HERE, "ip netns del " + network + " || true; rm -rf '" + home + "'");
+            Shell.in(HERE, "ip netns del " + network + " || true");
+            Shell.run(HERE, List.of("rm", "-rf", home.toString()), DELETION_PATIENCE);
         } catch (IOException failed) {
             System.err.println("left behind: " + network + ", " + home + ": " + failed);
         } catch (InterruptedException interrupted) {

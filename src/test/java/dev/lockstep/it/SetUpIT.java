@@ -72,7 +72,8 @@ final class SetUpIT {
     void aReaderThatWritesIsReplacedByOneThatWrites() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
-        Await.until("it reads", Duration.ofMinutes(1), () -> one.done("members").contains("reads"));
+        Await.byCommand(
+                "it reads", Duration.ofMinutes(1), () -> one.done("members").contains("reads"));
         two.kill();
 
         assertThat(one.done("members", "replace", two.toString()).lines())

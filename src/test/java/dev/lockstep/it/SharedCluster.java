@@ -24,26 +24,31 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     private static final AtomicInteger AREAS = new AtomicInteger();
 
     private final List<String> flags;
-    private final boolean isInThisJvm;
+    private final int[] embedded;
     private @Nullable LocalCluster cluster;
 
     /// @param flags of each node's virtual machine, besides the usual ones
     SharedCluster(String... flags) {
-        this(List.of(flags), false);
+        this(List.of(flags));
     }
 
-    private SharedCluster(List<String> flags, boolean isInThisJvm) {
+    private SharedCluster(List<String> flags, int... embedded) {
         this.flags = flags;
-        this.isInThisJvm = isInThisJvm;
+        this.embedded = embedded;
     }
 
     /// For a class whose tests need no signal, user, namespace or heap limit; see [EmbeddedNode].
     static SharedCluster inThisJvm() {
-        return new SharedCluster(List.of(), true);
+        return new SharedCluster().embedding(1, 2, 3);
+    }
+
+    /// See [LocalCluster#embedding].
+    SharedCluster embedding(int... numbers) {
+        return new SharedCluster(flags, numbers);
     }
 
     private boolean isUsual() {
-        return flags.isEmpty() && !isInThisJvm;
+        return flags.isEmpty() && embedded.length == 0;
     }
 
     LocalCluster cluster() {
@@ -68,7 +73,7 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
             spare = null;
         }
         if (cluster == null) {
-            cluster = isInThisJvm ? LocalCluster.foundedInThisJvm() : LocalCluster.founded(flags);
+            cluster = LocalCluster.founded(flags, embedded);
             return;
         }
         try {

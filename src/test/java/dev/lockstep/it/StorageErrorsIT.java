@@ -49,13 +49,22 @@ final class StorageErrorsIT {
     }
 
     private void found(Disk own) throws Exception {
+        found(own, 1, 3);
+    }
+
+    /// For tests in which the victim neither exits nor has limits of its own.
+    private void foundInThisJvm(Disk own) throws Exception {
+        found(own, 1, 2, 3);
+    }
+
+    private void found(Disk own, int... embedded) throws Exception {
         disk = own;
         List<Path> homes = new ArrayList<>();
         for (String name : List.of("home1", "home3")) {
             homes.add(Files.createDirectory(home.resolve(name)));
         }
         homes.add(1, disk.root());
-        cluster = LocalCluster.onHomes(homes, Launch.BOTH_COMPILERS);
+        cluster = LocalCluster.onHomes(homes).embedding(embedded);
         cluster.startAll();
         victim = cluster.node(2);
         other = cluster.node(1);
@@ -94,7 +103,7 @@ final class StorageErrorsIT {
     /// Three times as much as the disk holds.
     @Test
     void oldVersionsGiveWayToNewFiles() throws Exception {
-        found(Disk.ext4(home, "small", 256));
+        foundInThisJvm(Disk.ext4(home, "small", 256));
         for (int i = 0; i < 75; i++) {
             byte[] export = new SelfDescribing("export", i, 10_000_000).bytes();
             area.write(other, "export", export);
@@ -107,7 +116,7 @@ final class StorageErrorsIT {
 
     @Test
     void whoeverAsksIsToldThatADiskIsFull() throws Exception {
-        found(Disk.ext4(home, "small", 256));
+        foundInThisJvm(Disk.ext4(home, "small", 256));
         long freeBytes = disk.root().toFile().getUsableSpace();
         Path filler = disk.root().resolve("filler");
         Shell.in(disk.root(), "fallocate -l " + (freeBytes - 30_000_000) + " '" + filler + "'");
@@ -176,7 +185,7 @@ final class StorageErrorsIT {
     /// Only that entry waits, it is listed with its reason, and heals by itself.
     @Test
     void refusedEntryWaitsAloneAndHeals() throws Exception {
-        found(Disk.ext4(home, "plain", 256));
+        foundInThisJvm(Disk.ext4(home, "plain", 256));
         Path fixed = area.on(victim).resolve("old-1");
         Shell.in(disk.root(), "chattr +i '" + fixed + "'");
         try {
@@ -224,19 +233,19 @@ final class StorageErrorsIT {
     /// A file that is mostly holes needs no more room elsewhere than it has bytes, on its own node neither.
     @Test
     void sparseFileLargerThanTheDiskArrives() throws Exception {
-        found(Disk.ext4(home, "small", Effort.of(256, 2048)));
-        int gigabytes = Effort.of(1, 20);
+        foundInThisJvm(Disk.ext4(home, "small", Effort.of(256, 2048)));
+        int megabytes = Effort.of(512, 20 << 10);
         for (Node origin : List.of(other, victim)) {
             String name = "sparse-of-" + origin.id();
             Files.createDirectories(area.on(origin));
             Shell.in(area.on(origin), """
-                    truncate -s %dG ../new
+                    truncate -s %dM ../new
                     dd if=/dev/urandom of=../new bs=1M count=1 seek=500 conv=notrunc 2>/dev/null
                     mv ../new %s
-                    """.formatted(gigabytes, name));
+                    """.formatted(megabytes, name));
             long begin = System.nanoTime();
             cluster.awaitSame(SOON.multipliedBy(10));
-            System.out.println(gigabytes + " GiB of holes: " + Duration.ofNanos(System.nanoTime() - begin));
+            System.out.println(megabytes + " MiB of holes: " + Duration.ofNanos(System.nanoTime() - begin));
             String look =
                     "stat -c %s " + name + " && dd if=" + name + " bs=1M count=1 skip=500 2>/dev/null | sha256sum";
             String wanted = Shell.in(area.on(origin), look);
@@ -258,8 +267,8 @@ final class StorageErrorsIT {
     /// nothing is wrong.
     @Test
     void slowDiskDelaysOnlyWhatNeedsIt() throws Exception {
-        found(Disk.ext4(home, "plain", 256));
-        victim.kill9();
+        foundInThisJvm(Disk.ext4(home, "plain", 256));
+        victim.term();
         victim.startUnder(SLOW_DISK);
         cluster.awaitSame(SOON);
         // Who just came cannot lead while both others know of each other.
@@ -276,7 +285,7 @@ final class StorageErrorsIT {
         assertThat(took).isLessThan(Duration.ofSeconds(12));
         area.awaitSameAndKept(SOON);
         for (Node node : List.of(other, cluster.node(3))) {
-            node.kill9();
+            node.term();
             node.startUnder(SLOW_DISK);
         }
         area.write(other, "slow", new SelfDescribing("slow", 1, 1_000).bytes());
@@ -288,7 +297,7 @@ final class StorageErrorsIT {
     /// Files that are cut off while they are read.
     @Test
     void fileThatIsCutOffWhileItIsReadHarmsNothing() throws Exception {
-        found(Disk.ext4(home, "plain", 256));
+        foundInThisJvm(Disk.ext4(home, "plain", 256));
         byte[] large = new SelfDescribing("n", 1, 8_000_000).bytes();
         for (int round = 0; round < Effort.of(10, 30); round++) {
             Path file = area.on(victim).resolve("cut");

@@ -165,7 +165,7 @@ final class UpIT {
     }
 
     private static void awaitMembers(Server asked, int voters, int readers) {
-        Await.until(voters + " vote and " + readers + " read", SOON, () -> {
+        Await.byCommand(voters + " vote and " + readers + " read", SOON, () -> {
             List<String> lines = asked.run("members").output().lines().toList();
             return lines.size() == voters + readers
                     && lines.stream().filter(line -> line.contains(" votes ")).count() == voters
