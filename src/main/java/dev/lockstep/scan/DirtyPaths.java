@@ -75,13 +75,16 @@ public final class DirtyPaths {
     void whenSettled(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         long firstNanos = before == null ? nowNanos : before.firstNanos();
+        long settledNanos = Math.min(nowNanos + SETTLE_NANOS, firstNanos + SETTLE_LONGEST_NANOS);
         if (before != null && before.dueNanos() - nowNanos <= 0) {
             schedule(path, sequence, firstNanos, before.dueNanos(), use);
-        } else if (before != null && before.use() == Use.UNFINISHED) {
-            whenFinished(before, nowNanos);
+        } else if (before == null || before.use() != Use.UNFINISHED) {
+            schedule(path, sequence, firstNanos, settledNanos, use);
+        } else if (sequence < before.sequence()) {
+            // A read for an older hint has failed. A barrier may wait for that hint, so it is compared again soon.
+            schedule(path, sequence, firstNanos, settledNanos, Use.OPEN);
         } else {
-            long dueNanos = Math.min(nowNanos + SETTLE_NANOS, firstNanos + SETTLE_LONGEST_NANOS);
-            schedule(path, sequence, firstNanos, dueNanos, use);
+            whenFinished(before, nowNanos);
         }
     }
 

@@ -34,6 +34,18 @@ final class DirtyPathsTest {
         assertOldest();
     }
 
+    /// A barrier waits for the older hint. Its read took so long that later writes were set aside as an upload.
+    @Test
+    void olderHintOfAFailedReadDoesNotWaitForTheEndOfAnUpload() {
+        dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
+
+        dirty.whenSettled(PATH, OLD, 0, Use.NONE);
+        dirty.whenSettled(PATH, NEW + 1, 0, Use.OPEN);
+
+        assertThat(dirty.take(DirtyPaths.SETTLE_NANOS, 10))
+                .containsExactly(new DirtyPaths.DirtyPath(PATH, OLD, 0, DirtyPaths.SETTLE_NANOS, Use.OPEN));
+    }
+
     /// The path keeps its time, and is taken once.
     private void assertOldest() {
         assertThat(dirty.oldestSequence(Subtree.WHOLE)).isEqualTo(OLD);
