@@ -7,7 +7,6 @@ import dev.lockstep.catalog.HistoryCommand;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.erase.Eraser;
 import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.Entry;
@@ -111,8 +110,8 @@ final class ErasureOracle {
                     }
                 });
             }
-            view.forEachEntry(entry -> erased.remove(digest(entry.content())));
-            now.values().forEach(record -> record.state().ifPresent(state -> erased.remove(digest(state.content()))));
+            view.forEachEntry(entry -> digest(entry.content()).ifPresent(erased::remove));
+            now.values().forEach(record -> digest(record).ifPresent(erased::remove));
             records = now;
             running = view.erasureProgress().target();
             running.ifPresent(targets::add);
@@ -151,14 +150,18 @@ final class ErasureOracle {
                 || possiblePaths(record.entry(), 4).noneMatch(path -> path.startsWith(target.path()))) {
             simulation.violation("erased, but not ordered: " + record + " by " + target);
         }
-        record.state().ifPresent(state -> erased.add(digest(state.content())));
+        digest(record).ifPresent(erased::add);
     }
 
-    private static Digest digest(Content content) {
+    private static Optional<Digest> digest(HistoryRecord record) {
+        return record.state().flatMap(state -> digest(state.content()));
+    }
+
+    private static Optional<Digest> digest(Content content) {
         return switch (content) {
-            case Content.File file -> file.digest();
-            case Content.Symlink link -> Digest.of(link.target());
-            case Content.Directory() -> Digest.of(Bytes.EMPTY);
+            case Content.File file -> Optional.of(file.digest());
+            case Content.Symlink link -> Optional.of(Digest.of(link.target()));
+            case Content.Directory() -> Optional.empty();
         };
     }
 
