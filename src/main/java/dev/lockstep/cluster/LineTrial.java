@@ -39,15 +39,13 @@ public record LineTrial(
         } catch (IOException away) {
             return of(peer, "nothing", line, null, null);
         }
-        // The first call may wait behind a large packet. The second one then has a new connection.
-        boolean isFirstAnswered = ping(questions, peer);
-        if (!isFirstAnswered && !ping(questions, peer)) {
+        if (!answers(questions, peer)) {
             return of(peer, "nothing", line, null, null);
         }
         try {
             return of(peer, "all", line, rate(questions, peer, line, true), rate(questions, peer, line, false));
         } catch (PeerCalls.Silent swallowed) {
-            return of(peer, ping(questions, peer) ? "small" : "nothing", line, null, null);
+            return of(peer, answers(questions, peer) ? "small" : "nothing", line, null, null);
         } catch (IOException olderBuild) {
             return of(peer, "all", line, null, null);
         }
@@ -57,6 +55,12 @@ public record LineTrial(
             NodeId peer, String passes, PeerLine line, @Nullable Long send, @Nullable Long receive) {
         Long micros = line.roundTrip().map(time -> time.toNanos() / 1000).orElse(null);
         return new LineTrial(peer.value(), passes, micros, line.isFar(), send, receive);
+    }
+
+    /// The first call may wait behind a large packet. The second one then has a new connection.
+    private static boolean answers(PeerQuestions questions, NodeId peer) throws InterruptedException {
+        boolean isFirstAnswered = ping(questions, peer);
+        return isFirstAnswered || ping(questions, peer);
     }
 
     private static boolean ping(PeerQuestions questions, NodeId peer) throws InterruptedException {
