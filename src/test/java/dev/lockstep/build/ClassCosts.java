@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// Records the processor time and the node starts of each class of integration tests, for [Summary].
 ///
-/// Scripts, services and containers start nodes, too, so this looks at the processes below the test's JVM each
-/// second. A node that exits sooner may be missed. JUnit finds the class through `META-INF/services`.
+/// Scripts, services and containers start nodes, too, so this looks at the processes below the test's JVM every
+/// three seconds. A node that exits sooner may be missed. JUnit finds the class through `META-INF/services`.
 public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
     static final String SUFFIX = ".costs";
     private static final Path REPORTS = Path.of("target/failsafe-reports");
@@ -39,7 +39,7 @@ public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
             ticksBefore = ticks();
             sampling = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().factory());
-            var _ = sampling.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
+            var _ = sampling.scheduleWithFixedDelay(this::sample, 3, 3, TimeUnit.SECONDS);
         }
     }
 

@@ -44,7 +44,9 @@ final class BudgetIT {
     @Test
     void workForOneFileStaysWithinItsBudget() throws Exception {
         // Nodes that compile late are slower in the first burst, and their batches fall differently.
-        try (LocalCluster cluster = LocalCluster.founded(List.of("-XX:CompileThresholdScaling=1"))) {
+        // The flight recorder does the counting.
+        List<String> flags = List.of("-XX:CompileThresholdScaling=1", "-XX:+FlightRecorder");
+        try (LocalCluster cluster = LocalCluster.founded(flags)) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
             sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);

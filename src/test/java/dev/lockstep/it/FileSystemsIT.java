@@ -262,7 +262,8 @@ final class FileSystemsIT {
 
     /// The staged and historic files go with all others.
     private void emptiedFolderGoesOn(Area area) throws Exception {
-        Shell.in(second.folder(), "rm -rf .lockstep " + area.name());
+        // The node may create its directories again before `rm` has removed their parent.
+        Shell.in(second.folder(), "rm -rf .lockstep || test -d .lockstep; rm -r " + area.name());
         Await.until(
                 "the directories are back",
                 SOON,
