@@ -1269,4 +1269,16 @@ final class FoundBySimulationTest {
         acts(4626.143, 2, new UserStep.WriteBack(9000010, 9000011), 0);
         assertHolds(new Setting(9717275, 4, 1, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
     }
+
+    /// One node creates a directory where another one has moved one. A link in it leads to that directory.
+    @Test
+    void linkInADirectoryThatIsMergedDoesNotWaitForItself() {
+        acts(710.084, 2, new UserStep.MakeDirectories(at("a")), 0);
+        acts(710.084, 1, new UserStep.MakeDirectories(at("b")), 0);
+        happens(1237.557, new Happening.CutOff(1));
+        acts(3213.465, 2, new UserStep.Rename(at("b"), at("a/a"), RenameMode.REPLACE), 21);
+        acts(4240.168, 1, new UserStep.MakeDirectories(at("a/a")), 0);
+        acts(4240.168, 1, new UserStep.MakeSymlink(at("a/a/a"), "."), 7);
+        assertHolds(new Setting(9806738, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
 }
