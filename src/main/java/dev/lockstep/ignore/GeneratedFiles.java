@@ -20,33 +20,29 @@ public final class GeneratedFiles {
     /// In the root of the folder.
     public static final Name FILE = Name.of(".lockstepgenerated");
 
-    /// Parsed at the first conflict. The jar of the matcher is signed, so it is not in the ahead-of-time cache, and
-    /// verifying it would add a twentieth to the start of a node.
-    private static final class BuiltIn {
-        static final IgnoreRules RULES = IgnoreRules.parse(Bytes.utf8("""
-                # Compiled templates of Smarty, Blade and Twig; byte code
-                **/templates_c/**/*.php
-                **/storage/framework/views/**/*.php
-                **/cache/twig/**/*.php
-                **/cache/*/twig/**/*.php
-                **/__pycache__/*.pyc.*
-                *.py[co]
-                *.elc
-                # Thumbnails, and settings of file managers
-                .thumbnails/
-                @eaDir/
-                [Tt]humbs.db
-                ehthumbs.db
-                [Dd]esktop.ini
-                .DS_Store
-                # Lock files of AutoCAD, SolidWorks, Access and InDesign
-                *.[Dd][Ww][Ll]
-                *.[Dd][Ww][Ll]2
-                ~$*.[Ss][Ll][Dd]???
-                *.laccdb
-                *.idlk
-                """));
-    }
+    private static final IgnoreRules BUILT_IN = IgnoreRules.parse(Bytes.utf8("""
+            # Compiled templates of Smarty, Blade and Twig; byte code
+            **/templates_c/**/*.php
+            **/storage/framework/views/**/*.php
+            **/cache/twig/**/*.php
+            **/cache/*/twig/**/*.php
+            **/__pycache__/*.pyc.*
+            *.py[co]
+            *.elc
+            # Thumbnails, and settings of file managers
+            .thumbnails/
+            @eaDir/
+            [Tt]humbs.db
+            ehthumbs.db
+            [Dd]esktop.ini
+            .DS_Store
+            # Lock files of AutoCAD, SolidWorks, Access and InDesign
+            *.[Dd][Ww][Ll]
+            *.[Dd][Ww][Ll]2
+            ~$*.[Ss][Ll][Dd]???
+            *.laccdb
+            *.idlk
+            """));
 
     /// Extensions that people's files have, too: DataWeave's `.dwl`, electrode positions in `.elc`. They count only
     /// beside the file that they are made from.
@@ -87,7 +83,6 @@ public final class GeneratedFiles {
             return Optional.empty();
         }
         return listed.decide(path, false)
-                .or(() ->
-                        BuiltIn.RULES.decide(path, false).map(rule -> new IgnoreRules.Decision(0, rule.text(), true)));
+                .or(() -> BUILT_IN.decide(path, false).map(rule -> new IgnoreRules.Decision(0, rule.text(), true)));
     }
 }
