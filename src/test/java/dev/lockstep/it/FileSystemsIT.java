@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("NullAway.Init") // each test founds its cluster
 final class FileSystemsIT {
     private static final Duration SOON = Duration.ofMinutes(2);
+    private static final int LARGE_BYTES = Effort.of(1_200_000, 5_000_000);
     private static final Path HERE = Path.of("/");
     private static final String IMAGE = "truncate -s 400M $image && ";
     private static final String LOOP = " $image && mount -o loop $image $point";
@@ -148,12 +150,12 @@ final class FileSystemsIT {
         onEachNode(directories, """
                 echo from $node | tee new$node > gone$node
                 mkdir directory$node
-                head -c 1200000 /dev/urandom > directory$node/large
+                head -c $large /dev/urandom > directory$node/large
                 """);
         awaitFiles(directories, 9);
         onEachNode(directories, """
                 echo edited by $node >> new$next
-                head -c 1200000 /dev/urandom > directory$next/large
+                head -c $large /dev/urandom > directory$next/large
                 rm gone$next
                 """);
         awaitFiles(directories, 6);
@@ -167,7 +169,7 @@ final class FileSystemsIT {
         for (String directory : directories) {
             for (int node = 1; node <= 3; node++) {
                 Path there = cluster.node(node).folder().resolve(directory);
-                Shell.in(there, "node=%d next=%d\n%s".formatted(node, node % 3 + 1, script));
+                Shell.in(there, "node=%d next=%d large=%d\n%s".formatted(node, node % 3 + 1, LARGE_BYTES, script));
             }
         }
     }
@@ -215,7 +217,7 @@ final class FileSystemsIT {
             area.write(node, "edited-" + node.id(), "first");
             area.write(node, "moved-" + node.id(), "moved");
             area.write(node, "deleted-" + node.id(), "deleted");
-            area.write(node, "large-" + node.id(), new SelfDescribing(node.id(), 1, 1_200_000).bytes());
+            area.write(node, "large-" + node.id(), new SelfDescribing(node.id(), 1, LARGE_BYTES).bytes());
         }
         area.awaitSameAndKept(SOON);
         for (Node node : cluster.nodes()) {
@@ -223,7 +225,7 @@ final class FileSystemsIT {
             area.write(node, "edited-" + other, "second");
             area.move(node, "moved-" + other, "there-" + other);
             area.delete(node, "deleted-" + other);
-            area.write(node, "large-" + other, new SelfDescribing(node.id(), 2, 1_200_000).bytes());
+            area.write(node, "large-" + other, new SelfDescribing(node.id(), 2, LARGE_BYTES).bytes());
         }
         area.awaitSameAndKept(SOON);
         assertThat(second.folder().resolve(".lockstep/history")).isNotEmptyDirectory();

@@ -59,11 +59,7 @@ final class LocalCluster implements AutoCloseable {
 
     /// @param homes of the nodes, one each: what is in them stays
     static LocalCluster onHomes(List<Path> homes) throws IOException {
-        return onHomes(homes, List.of());
-    }
-
-    static LocalCluster onHomes(List<Path> homes, List<String> flags) throws IOException {
-        return planned(Files.createTempDirectory("lockstep-it").toRealPath(), homes, flags);
+        return planned(Files.createTempDirectory("lockstep-it").toRealPath(), homes, List.of());
     }
 
     private static LocalCluster planned(Path home, List<Path> homes, List<String> flags) throws IOException {
