@@ -50,10 +50,13 @@ public final class UndoneFiles {
 
     /// A file or symlink that a program has written.
     ///
-    /// @param base    the committed revision that it was made from; null if there is none
-    /// @param earlier the version of the same file that was kept last, if that is not undone yet; else null
+    /// @param path        where it is in the folder
+    /// @param historyPath the path of its line in the history, and of its copy
+    /// @param base        the committed revision that it was made from; null if there is none
+    /// @param earlier     the version of the same file that was kept last, if that is not undone yet; else null
     public record Written(
             RelativePath path,
+            RelativePath historyPath,
             IndexRecord observed,
             @Nullable Content base,
             @Nullable Content earlier) {}
@@ -133,7 +136,7 @@ public final class UndoneFiles {
                 }
             }
             case Content.Symlink(Bytes target) -> {
-                RelativePath copy = free(written.path(), 0);
+                RelativePath copy = free(written.historyPath(), 0);
                 state.symlink(target, copy);
                 state.fsyncDirectory(copy.parent());
                 use.added(1, target.size());
@@ -151,11 +154,12 @@ public final class UndoneFiles {
         }
         rest = content.inlineBytes() == 0
                         && written.base() instanceof Content.File base
-                        && addedName(written.path(), base).size() <= Name.BYTES_MAX
+                        && addedName(written.historyPath(), base).size() <= Name.BYTES_MAX
                 ? Rest.after(base, content, from)
                 : null;
         Content.File base = rest == null ? null : rest.beginning();
-        RelativePath path = free(copyPath(written.path(), base), rest == null ? content.sizeBytes() : rest.sizeBytes());
+        RelativePath path =
+                free(copyPath(written.historyPath(), base), rest == null ? content.sizeBytes() : rest.sizeBytes());
         boolean isKept = false;
         try (FileHandle to =
                 state.createExclusive(path, written.observed().attributes().mode())) {
@@ -193,12 +197,13 @@ public final class UndoneFiles {
                 && stamp.links() == 1
                 && (stamp.mode() & 0200) != 0
                 && stamp.mode() == written.observed().attributes().mode();
-        boolean isNameValid =
-                copy.base() == null || addedName(written.path(), copy.base()).size() <= Name.BYTES_MAX;
+        boolean isNameValid = copy.base() == null
+                || addedName(written.historyPath(), copy.base()).size() <= Name.BYTES_MAX;
         return isOwn
                         && isNameValid
                         && names.subList(2, names.size())
-                                .equals(copyPath(written.path(), copy.base()).names())
+                                .equals(copyPath(written.historyPath(), copy.base())
+                                        .names())
                 ? copy
                 : null;
     }

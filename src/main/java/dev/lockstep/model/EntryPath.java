@@ -22,6 +22,15 @@ public record EntryPath(List<Ancestor> ancestors, Name name) {
         }
     }
 
+    /// Finds the directories by their names alone, so it does not follow one that is renamed later.
+    public static EntryPath byNames(RelativePath path) {
+        return new EntryPath(
+                path.parent().names().stream()
+                        .map(name -> new Ancestor(EntryId.ROOT, name))
+                        .toList(),
+                path.name());
+    }
+
     /// The path when the entry was observed.
     public RelativePath path() {
         List<Name> names = new ArrayList<>(ancestors.size() + 1);

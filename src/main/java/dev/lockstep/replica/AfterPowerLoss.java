@@ -15,11 +15,9 @@ import dev.lockstep.index.IndexRecord;
 import dev.lockstep.index.Inode;
 import dev.lockstep.materialize.Locations;
 import dev.lockstep.model.Attributes;
-import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
-import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.model.Revision;
@@ -386,15 +384,10 @@ final class AfterPowerLoss {
     /// Copies content that no revision has, and gives it a line in the history of its path. On a worker.
     private boolean keep(Doubtful file) {
         Item item = file.item();
-        EntryPath path = new EntryPath(
-                file.path().parent().names().stream()
-                        .map(name -> new EntryPath.Ancestor(EntryId.ROOT, name))
-                        .toList(),
-                file.path().name());
+        UndoneFiles.Written written = new UndoneFiles.Written(
+                file.path(), file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null);
         try {
-            if (!undone.keep(
-                    new UndoneFiles.Written(file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null),
-                    UndoneLines.encode(new Change.Undone(path, item.content(), item.attributes())))) {
+            if (!undone.keep(written, UndoneLines.encode(written))) {
                 return false;
             }
 

@@ -10,6 +10,7 @@ import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.Precedence;
 import dev.lockstep.model.RelativePath;
@@ -73,8 +74,6 @@ final class LocalChangePolicy implements TurnTaker {
         CHANGED,
         FAILED
     }
-
-    private record Version(UndoneFiles.Written file, Change.Undone line) {}
 
     private record Failed(long retryAtNanos, Runnable withdraw) {}
 
@@ -143,7 +142,7 @@ final class LocalChangePolicy implements TurnTaker {
 
     /// Keeps the written files in the background, and then decides all changes, in order.
     void undo(List<Step.ProposedChange> group, Undone then) {
-        List<Version> written =
+        List<UndoneFiles.Written> written =
                 group.stream().flatMap(proposed -> version(proposed).stream()).toList();
         if (written.isEmpty()) {
             // Names are freed before the files that have taken them are decided.
@@ -161,7 +160,7 @@ final class LocalChangePolicy implements TurnTaker {
     }
 
     /// The file or symlink that a change has written.
-    private Optional<Version> version(Step.ProposedChange proposed) {
+    private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.content().isDirectory()) {
             return Optional.empty();
@@ -176,16 +175,26 @@ final class LocalChangePolicy implements TurnTaker {
                 .map(id -> catalog.<@Nullable Entry>read(view -> view.entry(id)))
                 .map(Entry::content)
                 .orElse(null);
-        return Optional.of(new Version(
-                new UndoneFiles.Written(path, file, isCommitted ? held : live, isCommitted ? null : held),
-                new Change.Undone(put.entryPath(), put.content(), put.attributes())));
+        RelativePath historyPath = catalog.read(view -> pathInCatalog(view, put.entryPath()));
+        return Optional.of(
+                new UndoneFiles.Written(path, historyPath, file, isCommitted ? held : live, isCommitted ? null : held));
+    }
+
+    /// A program may have renamed a directory above the file. That is undone too, so the catalog's names count.
+    private static RelativePath pathInCatalog(Catalog.View view, EntryPath observed) {
+        RelativePath path = RelativePath.ROOT;
+        for (EntryPath.Ancestor directory : observed.ancestors()) {
+            RelativePath agreed = directory.isKnown() ? view.path(directory.id()) : null;
+            path = agreed == null ? path.child(directory.name()) : agreed;
+        }
+        return path.child(observed.name());
     }
 
     /// On a worker.
-    private Keeping keep(List<Version> versions) {
+    private Keeping keep(List<UndoneFiles.Written> versions) {
         try {
-            for (Version version : versions) {
-                if (!undone.keep(version.file(), UndoneLines.encode(version.line()))) {
+            for (UndoneFiles.Written version : versions) {
+                if (!undone.keep(version, UndoneLines.encode(version))) {
                     return Keeping.CHANGED;
                 }
             }

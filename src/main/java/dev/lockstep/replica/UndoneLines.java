@@ -4,9 +4,11 @@ import dev.lockstep.catalog.Command;
 import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.catalog.NameHistory;
+import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.content.UnsentLines;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
+import dev.lockstep.model.EntryPath;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
@@ -56,7 +58,14 @@ final class UndoneLines implements TurnTaker {
     }
 
     /// The stored form of a line is a command of the log, which every later version reads.
-    static Bytes encode(Change.Undone change) {
+    ///
+    /// An erasure finds the copy by the path of its line. The line therefore keeps that path, even if a directory
+    /// is renamed before the line is committed.
+    static Bytes encode(UndoneFiles.Written file) {
+        Change.Undone change = new Change.Undone(
+                EntryPath.byNames(file.historyPath()),
+                file.observed().content(),
+                file.observed().attributes());
         return CommandCodec.encode(new Command.Propose(proposal(change)));
     }
 

@@ -1281,4 +1281,22 @@ final class FoundBySimulationTest {
         acts(4240.168, 1, new UserStep.MakeSymlink(at("a/a/a"), "."), 7);
         assertHolds(new Setting(9806738, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
+
+    /// A program on a reader renames a directory while it writes a file in it.
+    @Test
+    void erasureReachesCopiesFromADirectoryThatWasRenamedOnTheReader() {
+        acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
+        acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
+        acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);
+        acts(7824.986, 2, new UserStep.Close(9000005), 0);
+        acts(13478.326, 2, new UserStep.MakeDirectories(at("c/d")), 0);
+        acts(14194.434, 3, new UserStep.Open(12, at("d/a"), UserStep.Opening.TRUNCATE), 8);
+        acts(14194.690, 3, new UserStep.Write(12, 22, 1), 0);
+        acts(15182.473, 1, new UserStep.Open(15, at("b"), UserStep.Opening.TRUNCATE), 0);
+        acts(15182.473, 1, new UserStep.Close(15), 3);
+        acts(15182.900, 2, new UserStep.MakeDirectories(at("d/c")), 0);
+        acts(16008.565, 3, new UserStep.Rename(at("d"), at("d~"), RenameMode.REPLACE), 0);
+        happens(18760.657, new Happening.Erases(1, 6502));
+        assertHolds(new Setting(9810577, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
+    }
 }
