@@ -268,8 +268,12 @@ class Writer:
         """A long log becomes one of the other files."""
         with self.appending:
             if len(self.lines) > LOG_BYTES_MAX:
-                self.note(self.log, self.lines)
-                self.move(self.log, self.new_name("f"))
+                rotated = self.new_name("f")
+                self.unconfirmed.add(rotated)
+                # If the disk fails here, the log remains the log.
+                os.rename(self.at(self.log), self.at(rotated))
+                self.unconfirmed.add(self.log)
+                self.note(rotated, self.lines)
                 self.log, self.lines, self.confirmed_lines = "", bytearray(), b""
 
 
