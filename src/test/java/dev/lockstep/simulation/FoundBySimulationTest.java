@@ -1299,4 +1299,23 @@ final class FoundBySimulationTest {
         happens(18760.657, new Happening.Erases(1, 6502));
         assertHolds(new Setting(9810577, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
     }
+
+    /// The documented limit. The ledger counted the file twice on the node that placed it again after a power loss.
+    @Test
+    void versionThatProgramsDeleteOnAllServersAtOnceMayBeGone() {
+        happens(593.498, new Happening.PowerLost(1, 53));
+        happens(643.498, new Happening.Started(1));
+        happens(1918.014, new Happening.Gathers(2, 127211));
+        acts(1924.096, 2, new UserStep.Open(6, at("a"), UserStep.Opening.EXCLUSIVE), 16);
+        acts(1924.096, 2, new UserStep.Write(6, 12, 2), 0);
+        happens(2198.989, new Happening.Gathers(3, 345310));
+        happens(3061.575, new Happening.PowerLost(2, 0));
+        happens(3111.575, new Happening.Started(2));
+        happens(3147.190, new Happening.CutOff(1));
+        happens(5893.908, new Happening.Erases(2, 428825));
+        acts(6930.772, 2, new UserStep.Remove(at("a")), 0);
+        acts(6933.515, 3, new UserStep.Remove(at("a")), 0);
+        acts(6933.515, 1, new UserStep.Remove(at("a")), 0);
+        assertHolds(new Setting(10201209, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
 }

@@ -238,6 +238,7 @@ final class Ledger {
             if (!there.contains(one.inode()) || !digests.of(one.inode()).equals(one.digest())) {
                 owed.remove(one.inode());
                 owedInOrder.remove(one.number());
+                uncount(machine, one.digest());
                 if (isSettled) {
                     settled.add(one);
                 }
@@ -441,9 +442,14 @@ final class Ledger {
     /// A node has undone an exchange, so its own file counts as never placed.
     private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
         if (own != null && own.kind == Kind.FILE) {
-            standing.computeIfAbsent(machine, _ -> new HashMap<>())
-                    .computeIfPresent(digests.of(own), (_, files) -> files == 1 ? null : files - 1);
+            uncount(machine, digests.of(own));
         }
+    }
+
+    /// A file has left the folder, but no program has destroyed it.
+    private void uncount(SimulatedMachine machine, Digest digest) {
+        standing.computeIfAbsent(machine, _ -> new HashMap<>())
+                .computeIfPresent(digest, (_, files) -> files == 1 ? null : files - 1);
     }
 
     /// A process drops a file of its own. What was a program's before may go if the folder has the same bytes.
