@@ -270,7 +270,7 @@ class Writer:
             if len(self.lines) > LOG_BYTES_MAX:
                 rotated = self.new_name("f")
                 self.unconfirmed.add(rotated)
-                # If the disk fails here, the log remains the log.
+                # The rename may fail, so the rotation is only recorded after it.
                 os.rename(self.at(self.log), self.at(rotated))
                 self.unconfirmed.add(self.log)
                 self.note(rotated, self.lines)
