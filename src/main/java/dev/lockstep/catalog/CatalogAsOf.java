@@ -51,7 +51,7 @@ public final class CatalogAsOf {
 
     /// The tree. The totals and the history are those of today.
     public Catalog.View view() {
-        return new StoreView(new Undone(), now.summary());
+        return new StoreView(new CachedEntries(new Undone()), now.summary());
     }
 
     /// The entries with an undone change, in the order of their ids, each with the first undone line.

@@ -72,6 +72,9 @@ public final class RocksIndexStore implements IndexStore {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxOpenFiles(64)
+                // By default, RocksDB divides this limit among 64 shards, so that each holds very few tables. Tables
+                // in the same shard then evict each other, and a read has to load a whole index and filter again.
+                .setTableCacheNumshardbits(0)
                 .setTableFormatConfig(table);
         this.writeOptions = new WriteOptions();
         RocksDB opened = null;
