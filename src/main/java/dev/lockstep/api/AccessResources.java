@@ -11,8 +11,6 @@ import java.util.function.Supplier;
 
 /// Answers requests for credentials, and signs browsers in.
 final class AccessResources {
-    static final String SIGN_IN = "/login";
-
     private final FolderPage own;
     private final Access access;
     private final FolderBoard board;
@@ -58,7 +56,7 @@ final class AccessResources {
         Person person = new Person(Objects.requireNonNullElse(asked.name(), Person.BROWSER), role);
         String page = home.get();
         boolean isOpen = page.startsWith("http://");
-        call.act(() -> Optional.of(isOpen ? page : page + SIGN_IN.substring(1) + "?link=" + access.link(person)));
+        call.act(() -> Optional.of(isOpen ? page : page + Authorizer.SIGN_IN.substring(1) + "?link=" + access.link(person)));
     }
 
     private record OpenFolder(String folder, String url, boolean isOwn) {}

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///    do everything. The others are guests: [Clearance] allows them the files that the disk would, and [Fields]
 ///    filters their answers. A request that a proxy of root passes on needs a credential.
 final class Authorizer {
+    static final String SIGN_IN = "/login";
+
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]*]|[^:]*)(?::\\d{1,5})?");
     private static final String BEARER = "Bearer ";
@@ -93,7 +95,7 @@ final class Authorizer {
         String origin = request.getHeader("Origin");
         String own = (request.isSecure() ? "https://" : "http://") + request.getHeader("Host");
         boolean isLink = "navigate".equals(request.getHeader("Sec-Fetch-Mode"))
-                && Set.of("/", AccessResources.SIGN_IN).contains(request.getRequestURI());
+                && Set.of("/", SIGN_IN).contains(request.getRequestURI());
         return (origin != null && !origin.equals(own)) || !(site == null || site.equals("none") || isLink);
     }
 

@@ -157,7 +157,7 @@ final class Routes {
         add("POST", "/v1/access/remove", ADMIN, NOTHING, REFUSED, access::remove);
         add("POST", "/v1/access/link", ADMIN, NOTHING, REFUSED, access::link);
         add("GET", "/v1/folders", READ, NOTHING, allowed("folders{folder url isOwn}"), access::folders);
-        add("GET", AccessResources.SIGN_IN, ANYBODY, NOTHING, ALLOWED, access::signIn);
+        add("GET", Authorizer.SIGN_IN, ANYBODY, NOTHING, ALLOWED, access::signIn);
     }
 
     private static GuestRule allowed(String fields) {

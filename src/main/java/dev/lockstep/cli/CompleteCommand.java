@@ -51,7 +51,7 @@ final class CompleteCommand implements Callable<Integer> {
 
     static List<String> candidates(List<String> words) throws IOException, InterruptedException {
         List<String> before = words.subList(0, words.size() - 1);
-        CommandLine command = Lockstep.commands(before.toArray(String[]::new));
+        CommandLine command = LockstepCommand.commands(before.toArray(String[]::new));
         int depth = 0;
         for (; depth < before.size() && command.getSubcommands().containsKey(before.get(depth)); depth++) {
             command = Objects.requireNonNull(command.getSubcommands().get(before.get(depth)));

@@ -29,7 +29,7 @@ final class DescribeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CommandLine program = Lockstep.withAllCommands();
+        CommandLine program = LockstepCommand.withAllCommands();
         if (manDirectory != null) {
             Files.createDirectories(manDirectory);
             for (Map.Entry<String, String> page : ManPages.of(program).entrySet()) {

@@ -6,11 +6,11 @@ import dev.lockstep.content.OpenContent;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.periodic.Futures;
 import dev.lockstep.query.FolderHistory;
-import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.transfer.ContentSearch;
 import dev.lockstep.transfer.Holders;
 import dev.lockstep.transfer.PeerContents;
@@ -38,7 +38,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
             }
             case ContentSearch.Found.Open(OpenContent content) -> {
                 try (content) {
-                    if (file.sizeBytes() <= FolderReplica.INLINE_BYTES_MAX) {
+                    if (file.sizeBytes() <= Limits.INLINE_BYTES_MAX) {
                         return new Prepared.Ready(Optional.of(all(content)));
                     }
                 }
@@ -56,7 +56,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         List<Content.File> group = new ArrayList<>();
         long bytes = 0;
         for (Content.File file : files) {
-            if (file.sizeBytes() > FolderReplica.INLINE_BYTES_MAX
+            if (file.sizeBytes() > Limits.INLINE_BYTES_MAX
                     || edits.store().stands(file.digest())) {
                 continue;
             }

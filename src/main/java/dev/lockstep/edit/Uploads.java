@@ -5,7 +5,7 @@ import dev.lockstep.content.Receiver;
 import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
-import dev.lockstep.replica.FolderReplica;
+import dev.lockstep.model.Limits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -84,7 +84,7 @@ public final class Uploads {
         }
 
         boolean isSmall() {
-            return sizeBytes >= 0 && sizeBytes <= FolderReplica.INLINE_BYTES_MAX;
+            return sizeBytes >= 0 && sizeBytes <= Limits.INLINE_BYTES_MAX;
         }
 
         void cancel() {
@@ -94,8 +94,8 @@ public final class Uploads {
         /// @return null if the disk has no room
         @Nullable
         Received receive() throws IOException {
-            byte[] first = offset == 0 ? stream.readNBytes(FolderReplica.INLINE_BYTES_MAX + 1) : new byte[0];
-            if (offset == 0 && first.length <= FolderReplica.INLINE_BYTES_MAX) {
+            byte[] first = offset == 0 ? stream.readNBytes(Limits.INLINE_BYTES_MAX + 1) : new byte[0];
+            if (offset == 0 && first.length <= Limits.INLINE_BYTES_MAX) {
                 requireWhole(first.length, sizeBytes);
                 Bytes bytes = Bytes.wrap(first);
                 return new Received(new Content.File(Digest.of(bytes), first.length), Optional.of(bytes));

@@ -15,6 +15,9 @@ public final class Limits {
     /// Of the [RelativePath#weight] of the paths in one list, which ends early then: 10,000 usual paths have less.
     public static final int LIST_WEIGHT_MAX = 12 << 20;
 
+    /// The maximum number of entries that a node lists when it cannot write them to its folder.
+    public static final int REFUSALS_MAX = 100;
+
     /// Files up to this size travel in the log; the contents of larger ones travel beside it.
     public static final int INLINE_BYTES_MAX = 32 << 10;
     /// Of the contents in one proposal.

@@ -387,7 +387,7 @@ final class AfterPowerLoss {
         UndoneFiles.Written written = new UndoneFiles.Written(
                 file.path(), file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null);
         try {
-            if (!undone.keep(written, UndoneLines.encode(written))) {
+            if (!undone.keep(written, UndoneLineCodec.encode(written))) {
                 return false;
             }
 

@@ -7,6 +7,7 @@ import dev.lockstep.index.Inode;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Problem;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.reconcile.ProposedFiles;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+
 /// Bounds the number of entries that plans look at. The [Backlog] keeps a window of them on the heap, and the rest are
 /// [DeferredEntries]. A backlog that fits into the window is never deferred. For a larger one:
 ///
@@ -226,7 +228,7 @@ final class BacklogWindow implements TurnTaker {
             boolean isLink = entry != null && entry.content() instanceof Content.Symlink;
             if (isLink
                     ? ++links > entriesMax / 8
-                    : refusal.isEmpty() || ++listed > Math.min(FolderReplica.REFUSALS_MAX, entriesMax / 8)) {
+                    : refusal.isEmpty() || ++listed > Math.min(Limits.REFUSALS_MAX, entriesMax / 8)) {
                 deferred.addBlocked(takeOut(position, entry, refusal));
             }
         }

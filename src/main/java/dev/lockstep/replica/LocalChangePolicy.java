@@ -194,7 +194,7 @@ final class LocalChangePolicy implements TurnTaker {
     private Keeping keep(List<UndoneFiles.Written> versions) {
         try {
             for (UndoneFiles.Written version : versions) {
-                if (!undone.keep(version, UndoneLines.encode(version))) {
+                if (!undone.keep(version, UndoneLineCodec.encode(version))) {
                     return Keeping.CHANGED;
                 }
             }

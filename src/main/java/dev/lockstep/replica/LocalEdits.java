@@ -5,6 +5,7 @@ import dev.lockstep.index.FolderIndex;
 import dev.lockstep.index.IndexRecord;
 import dev.lockstep.model.Entry;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Problem;
 import dev.lockstep.reconcile.Item;
 import dev.lockstep.scan.ChangingFiles;
@@ -37,7 +38,7 @@ record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, C
         Item item = record == null ? null : observation.item(record.inode());
         if (record == null
                 || item == null
-                || item.stamp().sizeBytes() <= FolderReplica.INLINE_BYTES_MAX
+                || item.stamp().sizeBytes() <= Limits.INLINE_BYTES_MAX
                 || !observation.isDiffering(record.inode())) {
             return false;
         }

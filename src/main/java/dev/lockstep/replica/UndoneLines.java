@@ -1,16 +1,9 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.catalog.Command;
-import dev.lockstep.catalog.CommandCodec;
 import dev.lockstep.catalog.HistoryRecord;
 import dev.lockstep.catalog.NameHistory;
-import dev.lockstep.content.UndoneFiles;
 import dev.lockstep.content.UnsentLines;
-import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
-import dev.lockstep.model.EntryPath;
-import dev.lockstep.model.NodeId;
-import dev.lockstep.model.OperationId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.Proposal;
 import dev.lockstep.scan.Background;
@@ -33,7 +26,6 @@ final class UndoneLines implements TurnTaker {
     /// A batch is one proposal, also if its paths are long.
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
-    private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
     private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
 
     private final SharedState shared;
@@ -57,29 +49,6 @@ final class UndoneLines implements TurnTaker {
         this.dueNanos = clock.getAsLong();
     }
 
-    /// The stored form of a line is a command of the log, which every later version reads.
-    ///
-    /// An erasure finds the copy by the path of its line. The line therefore keeps that path, even if a directory
-    /// is renamed before the line is committed.
-    static Bytes encode(UndoneFiles.Written file) {
-        Change.Undone change = new Change.Undone(
-                EntryPath.byNames(file.historyPath()),
-                file.observed().content(),
-                file.observed().attributes());
-        return CommandCodec.encode(new Command.Propose(proposal(change)));
-    }
-
-    private static Proposal proposal(Change.Undone change) {
-        return new Proposal(NO_OPERATION, List.of(change), List.of());
-    }
-
-    private static Optional<Change.Undone> decode(Bytes line) {
-        return CommandCodec.decode(line).orElse(null) instanceof Command.Propose(Proposal proposal)
-                        && proposal.changes().getFirst() instanceof Change.Undone change
-                ? Optional.of(change)
-                : Optional.empty();
-    }
-
     @Override
     public void step(long nowNanos) {
         if (restNanos(nowNanos) == 0) {
@@ -100,7 +69,7 @@ final class UndoneLines implements TurnTaker {
         try {
             UnsentLines.Batch batch = unsent.oldest(Proposal.GROUP_MAX, BATCH_BYTES_MAX);
             List<Change.Undone> changes = batch.lines().stream()
-                    .flatMap(line -> decode(line).stream())
+                    .flatMap(line -> UndoneLineCodec.decode(line).stream())
                     .distinct()
                     .toList();
             return changes.isEmpty() || isReadByAll(changes.getFirst())
@@ -118,7 +87,7 @@ final class UndoneLines implements TurnTaker {
 
     /// Otherwise each attempt would add an empty change to the log.
     private boolean isReadByAll(Change.Undone change) {
-        return decode(shared.cluster().encoder().apply(proposal(change))).isPresent();
+        return UndoneLineCodec.decode(shared.cluster().encoder().apply(UndoneLineCodec.proposal(change))).isPresent();
     }
 
     /// The last run may have ended between the commit of a line and its removal from the queue.

@@ -8,8 +8,8 @@ import dev.lockstep.index.Workspace;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
-import dev.lockstep.replica.FolderReplica;
 import dev.lockstep.rewind.RewindRules.Next;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ final class Rewind {
         /// The size of the content if it travels in the proposal.
         long inlineBytes() {
             return content.map(Content.File::sizeBytes)
-                    .filter(size -> size <= FolderReplica.INLINE_BYTES_MAX)
+                    .filter(size -> size <= Limits.INLINE_BYTES_MAX)
                     .orElse(0L);
         }
 

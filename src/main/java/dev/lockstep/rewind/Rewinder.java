@@ -14,6 +14,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Digest;
 import dev.lockstep.model.EntryId;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.NodeId;
 import dev.lockstep.model.Outcome;
 import dev.lockstep.model.RelativePath;
@@ -403,7 +404,7 @@ public final class Rewinder {
 
     private static boolean isLarge(Rewind.Reversal step) {
         return step.content()
-                .filter(file -> file.sizeBytes() > FolderReplica.INLINE_BYTES_MAX)
+                .filter(file -> file.sizeBytes() > Limits.INLINE_BYTES_MAX)
                 .isPresent();
     }
 }

@@ -1,7 +1,7 @@
 package dev.lockstep.verify;
 
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Problem;
-import dev.lockstep.replica.FolderReplica;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +16,6 @@ public record PlacedResult(Optional<String> late, List<Problem> unplaced) {
 
     /// Whether more entries than the listed ones may be unplaced.
     public boolean isCut() {
-        return unplaced.size() >= FolderReplica.REFUSALS_MAX;
+        return unplaced.size() >= Limits.REFUSALS_MAX;
     }
 }

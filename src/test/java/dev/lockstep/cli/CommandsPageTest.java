@@ -12,6 +12,6 @@ final class CommandsPageTest {
     void pageOfTheDocumentationHasTheHelpTextsOfToday() throws IOException {
         assertThat(Files.readString(Path.of("docs/commands.md")))
                 .as("run: ./lockstep describe --markdown > docs/commands.md")
-                .isEqualTo(CommandsPage.of(Lockstep.withAllCommands()));
+                .isEqualTo(CommandsPage.of(LockstepCommand.withAllCommands()));
     }
 }

@@ -19,7 +19,7 @@ final class HelpTextsTest {
 
     @Test
     void everyCommandIsListedAndEndsWithExamples() {
-        CommandLine program = Lockstep.withAllCommands();
+        CommandLine program = LockstepCommand.withAllCommands();
 
         assertThat(below(program))
                 .hasSizeGreaterThan(30)
@@ -37,7 +37,7 @@ final class HelpTextsTest {
         assertThat(HelpTexts.topics().stream().flatMap(topic -> topic.examples().stream()))
                 .allSatisfy(example -> {
                     String[] words = example.replaceAll("^lockstep | >.*", "").split(" ");
-                    assertThat(Lockstep.commands(words).parseArgs(words).hasSubcommand())
+                    assertThat(LockstepCommand.commands(words).parseArgs(words).hasSubcommand())
                             .isTrue();
                 });
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 
 final class ManPagesTest {
-    private final CommandLine program = Lockstep.withAllCommands();
+    private final CommandLine program = LockstepCommand.withAllCommands();
     private final Map<String, String> pages = ManPages.of(program);
 
     private static boolean isShown(CommandSpec command) {

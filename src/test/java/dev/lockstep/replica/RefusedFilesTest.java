@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.RelativePath;
 import dev.lockstep.transfer.FullPeers;
 import dev.lockstep.watch.Hint;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Files that do not fit on a majority hold up no later file.
 final class RefusedFilesTest {
-    private static final String LARGE = "x".repeat(FolderReplica.INLINE_BYTES_MAX + 1);
+    private static final String LARGE = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
 
     @TempDir
     private Path home;

@@ -7,6 +7,7 @@ import dev.lockstep.model.Bytes;
 import dev.lockstep.model.Change;
 import dev.lockstep.model.Content;
 import dev.lockstep.model.Entry;
+import dev.lockstep.model.Limits;
 import dev.lockstep.model.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A release is published by a link, or by two directories that change their names.
 final class ReleaseOrderTest {
-    private static final String LARGE = "x".repeat(FolderReplica.INLINE_BYTES_MAX + 1);
+    private static final String LARGE = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
 
     @TempDir
     private Path home;

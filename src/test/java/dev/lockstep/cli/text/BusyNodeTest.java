@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.lockstep.cli.Lockstep;
+import dev.lockstep.cli.LockstepCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -71,7 +71,7 @@ final class BusyNodeTest {
         System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
         try {
-            return Lockstep.commands(words).execute(words);
+            return LockstepCommand.commands(words).execute(words);
         } finally {
             System.setOut(usualOut);
             System.setErr(usualErr);

@@ -3,7 +3,7 @@ package dev.lockstep.cli.volumes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.LoneNode;
-import dev.lockstep.cli.Lockstep;
+import dev.lockstep.cli.LockstepCommand;
 import dev.lockstep.cli.client.ApiClient;
 import dev.lockstep.cli.client.VolumeNode;
 import dev.lockstep.volumes.Mounts;
@@ -49,7 +49,7 @@ final class VolumesCommandIT {
         System.setErr(System.out);
         try {
             String[] words = (line + " --api " + node.address()).split(" ", -1);
-            int ended = Lockstep.commands(words).execute(words);
+            int ended = LockstepCommand.commands(words).execute(words);
             assertThat(ended).as("%s: %s", line, printed).isEqualTo(status);
             return printed.toString(StandardCharsets.UTF_8);
         } finally {
