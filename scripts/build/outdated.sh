@@ -11,7 +11,7 @@ delete_all() {
 }
 
 for input in pom.xml pom-program.xml generated/pom.xml src/main/protobuf/*; do
-  [ target/classes/dev/lockstep/wire/Wire.class -nt "$input" ] || delete_all
+  [ target/classes/dev/lockstep/base/wire/Wire.class -nt "$input" ] || delete_all
 done
 
 # The names of the changed classes, as class files spell them.

@@ -1,8 +1,5 @@
-/// Membership of the cluster: founding, identity, joining, members and their addresses. In: a node's home and the
-/// administrator's commands. Out: the identity that starts the log, and calls to the other members.
-///
-/// May use `catalog`, `consensus`, `consensus.ratis`, `consensus.transport`, `folder`, `ignore`, `line`, `linux`,
-/// `state` and `wire`.
+/// Everything that the nodes do together: membership, the Raft log, the catalog that the log drives, and the
+/// network links between the nodes.
 @NullMarked
 package dev.lockstep.cluster;
 

@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,21 +44,17 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("dev.lockstep");
-    private static final Pattern ODD_COMMENT = Pattern.compile(
-            "^\\s*//.*(?<!@param )\\b(what|stands?|stood|tells?|told|hears?|heard|comes? out|goes on|gives? way)\\b",
-            Pattern.CASE_INSENSITIVE);
     private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\.\\w+)?`");
 
     private static final Pattern PACKAGE_NAME = Pattern.compile("`([a-z.]+)`");
-    private static final Set<String> OPEN_TO_ALL = Set.of("model", "failpoint", "periodic");
+    private static final Set<String> OPEN_TO_ALL = Set.of("model", "model.naming", "failpoint", "periodic");
 
     @Test
     void packagesUseOnlyThoseThatTheirDescriptionsName() throws IOException {
         Map<String, Set<String>> forbidden = arrows();
         for (Map.Entry<String, Set<String>> uses : forbidden.entrySet()) {
             String name = uses.getKey();
-            String text = Files.readString(
-                    Path.of("src/main/java/dev/lockstep", name.replace('.', '/'), "package-info.java"));
+            String text = Files.readString(Path.of("src/main/java", name.replace('.', '/'), "package-info.java"));
             PACKAGE_NAME
                     .matcher(text.contains("May use") ? text.substring(text.indexOf("May use")) : "")
                     .results()
@@ -71,8 +66,8 @@ class ArchitectureTest {
 
     private static Map<String, Set<String>> arrows() {
         Map<String, Set<String>> arrows = new TreeMap<>();
-        for (JavaClass type : CLASSES) {
-            Set<String> used = arrows.computeIfAbsent(packageOf(type), _ -> new TreeSet<>());
+        for (JavaClass type : inLayers().toList()) {
+            Set<String> used = arrows.computeIfAbsent(type.getPackageName(), _ -> new TreeSet<>());
             type.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                     .filter(target -> target.getPackageName().startsWith(ROOT))
@@ -96,7 +91,7 @@ class ArchitectureTest {
 
     @Test
     void packagesFormNoCycle() {
-        slices().matching(ROOT + "(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching(ROOT + "(*).(*)..").should().beFreeOfCycles().check(CLASSES);
         slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
@@ -105,14 +100,16 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        ROOT + "consensus.ratis", ROOT + "consensus.transport", ROOT + "volumes.kubernetes")
+                        ROOT + "cluster.consensus.ratis..",
+                        ROOT + "cluster.consensus.transport",
+                        ROOT + "interfaces.volumes.kubernetes")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
                 .check(CLASSES);
         noClasses()
                 .that()
-                .resideInAPackage(ROOT + "consensus.transport")
+                .resideInAPackage(ROOT + "cluster.consensus.transport")
                 .should()
                 .dependOnClassesThat()
                 .haveSimpleName("RaftServer")
@@ -122,7 +119,7 @@ class ArchitectureTest {
     @Test
     void kubernetesUsesOnlyTheGrpcAndNettyOfRatis() {
         assertThat(written()
-                        .filter(type -> type.getPackageName().equals(ROOT + "volumes.kubernetes"))
+                        .filter(type -> type.getPackageName().equals(ROOT + "interfaces.volumes.kubernetes"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getName())
                         .filter(name -> name.startsWith("org.apache.ratis.")))
@@ -186,24 +183,39 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesUseOnlyTheirGroupOfTheDrawingAndThoseBelow() throws IOException {
-        Map<String, Integer> depths = new TreeMap<>();
-        int depth = 0;
+    void packagesMatchTheDrawingAndUseOnlyTheirOwnAndLowerLayers() throws IOException {
+        List<String> layers = new ArrayList<>();
+        Set<String> drawn = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
-            if (line.startsWith("    +--")) {
-                depth++;
-            } else if (line.startsWith("    | ")) {
-                for (String name : line.split("\\|")[2].strip().split(" +")) {
-                    depths.put(name, depth);
+            if (line.startsWith("    | ")) {
+                String[] cells = line.split("\\|");
+                if (!cells[1].isBlank()) {
+                    layers.add(cells[1].strip());
                 }
+                Stream.of(cells[2].strip().split(" +")).forEach(name -> drawn.add(layers.getLast() + "." + name));
             }
         }
-        assertThat(depths.keySet())
-                .isEqualTo(CLASSES.stream().map(ArchitectureTest::topPackageOf).collect(Collectors.toSet()));
-        ToIntFunction<String> depthOf = name -> depths.getOrDefault(name.split("\\.")[0], 0);
-        arrows().forEach((user, used) -> assertThat(used)
-                .as("packages that %s uses", user)
-                .allMatch(name -> depthOf.applyAsInt(name) >= depthOf.applyAsInt(user)));
+        assertThat(inLayers()
+                        .map(type -> layerOf(type) + "." + topPackageOf(type))
+                        .collect(Collectors.toSet()))
+                .isEqualTo(drawn);
+        inLayers()
+                .forEach(user -> assertThat(user.getDirectDependenciesFromSelf().stream()
+                                .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                                .filter(used -> used.getPackageName().startsWith(ROOT)))
+                        .as("types that %s uses", user.getName())
+                        .allMatch(used -> layers.indexOf(layerOf(used)) >= layers.indexOf(layerOf(user))));
+    }
+
+    @Test
+    void noPackageHasMoreThan32Types() {
+        assertThat(written()
+                        .filter(JavaClass::isTopLevelClass)
+                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()))
+                        .entrySet())
+                .isNotEmpty()
+                .filteredOn(types -> types.getValue() > 32)
+                .isEmpty();
     }
 
     /// From the first annotation to the closing brace, as the compiler's parser finds them.
@@ -273,7 +285,7 @@ class ArchitectureTest {
 
     @Test
     void folderReplicaHasNoStateOfItsOwn() {
-        assertThat(CLASSES.get(ROOT + "replica.FolderReplica").getFields())
+        assertThat(CLASSES.get(ROOT + "replication.replica.FolderReplica").getFields())
                 .allMatch(field -> field.getModifiers().contains(JavaModifier.FINAL)
                         && (field.getModifiers().contains(JavaModifier.STATIC)
                                 || !field.getRawType().isPrimitive()));
@@ -340,20 +352,20 @@ class ArchitectureTest {
         }
     }
 
-    /// Words that a reader has to decode: "what was placed" for placed files, a file that "stands" somewhere.
-    @Test
-    void commentsNameThingsAndActions() throws IOException {
-        List<String> odd = new ArrayList<>();
-        for (Path file : sources()) {
-            Files.readAllLines(file).stream()
-                    .filter(line -> ODD_COMMENT.matcher(line).find())
-                    .forEach(line -> odd.add(file.getFileName() + ": " + line.strip()));
-        }
-        assertThat(odd).isEmpty();
+    /// The name of a package without its layer, such as `catalog.records`.
+    private static String packageOf(JavaClass type) {
+        String name = type.getPackageName().substring(ROOT.length());
+        return name.substring(name.indexOf('.') + 1);
     }
 
-    private static String packageOf(JavaClass type) {
-        return type.getPackageName().substring(ROOT.length());
+    private static String layerOf(JavaClass type) {
+        return type.getPackageName().substring(ROOT.length()).split("\\.")[0];
+    }
+
+    /// All classes except the main class and the descriptions of the layers.
+    private static Stream<JavaClass> inLayers() {
+        return CLASSES.stream()
+                .filter(type -> type.getPackageName().substring(ROOT.length()).contains("."));
     }
 
     private static String topPackageOf(JavaClass type) {

@@ -2,14 +2,14 @@ package dev.lockstep.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.cluster.Peers;
-import dev.lockstep.failpoint.FailPoint;
-import dev.lockstep.model.Address;
-import dev.lockstep.model.NodeId;
-import dev.lockstep.node.FatalErrors;
-import dev.lockstep.node.Node;
-import dev.lockstep.node.NodeConfig;
-import dev.lockstep.node.NodeStatus;
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.members.Peers;
+import dev.lockstep.interfaces.node.FatalErrors;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

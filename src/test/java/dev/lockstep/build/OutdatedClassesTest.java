@@ -24,8 +24,8 @@ final class OutdatedClassesTest {
                 make 1 src/main/protobuf/lockstep.proto ''
                 for name in Edited User Other; do make 1 src/main/java/dev/$name.java ''; done
                 make 1 src/test/java/dev/EditedTest.java ''
-                make 2 target/generated/classes/dev/lockstep/wire/Wire.class ''
-                make 2 target/classes/dev/lockstep/wire/Wire.class ''
+                make 2 target/generated/classes/dev/lockstep/base/wire/Wire.class ''
+                make 2 target/classes/dev/lockstep/base/wire/Wire.class ''
                 make 2 target/classes/dev/Edited.class dev/Edited
                 make 2 target/classes/dev/User.class dev/User
                 make 2 'target/classes/dev/User$Inner.class' 'dev/User dev/Edited$Nested'

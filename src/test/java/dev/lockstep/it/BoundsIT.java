@@ -2,10 +2,10 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.model.Limits;
-import dev.lockstep.model.Name;
-import dev.lockstep.transfer.PeerContents;
-import dev.lockstep.transfer.Transfer;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.replication.transfer.PeerContents;
+import dev.lockstep.replication.transfer.Transfer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

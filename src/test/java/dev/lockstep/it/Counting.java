@@ -23,16 +23,16 @@ final class Counting {
     /// What is counted, and the methods whose calls are its count.
     enum Count {
         /// On the folder, its watch and the contents. Those of the stores and of the network are not among them.
-        SYSTEM_CALLS("dev.lockstep.linux.NativeCalls::call"),
+        SYSTEM_CALLS("dev.lockstep.disk.linux.NativeCalls::call"),
         STORE_OPERATIONS(
-                "dev.lockstep.index.rocksdb.RocksIndexStore::get",
-                "dev.lockstep.index.rocksdb.RocksIndexStore::scan",
-                "dev.lockstep.catalog.rocksdb.Generation$Reading::get",
-                "dev.lockstep.catalog.rocksdb.Generation$Reading::scan",
+                "dev.lockstep.disk.index.rocksdb.RocksIndexStore::get",
+                "dev.lockstep.disk.index.rocksdb.RocksIndexStore::scan",
+                "dev.lockstep.cluster.catalog.rocksdb.Generation$Reading::get",
+                "dev.lockstep.cluster.catalog.rocksdb.Generation$Reading::scan",
                 "org.rocksdb.AbstractWriteBatch::put",
                 "org.rocksdb.AbstractWriteBatch::delete"),
-        HASH_PASSES("dev.lockstep.model.Digest::finish"),
-        COMPARISONS("dev.lockstep.scan.FolderScanner::compare"),
+        HASH_PASSES("dev.lockstep.base.model.Digest::finish"),
+        COMPARISONS("dev.lockstep.replication.scan.compare.FolderScanner::compare"),
         ALLOCATED_KB;
 
         private final String methods;

@@ -2,8 +2,8 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.effort.Effort;
-import dev.lockstep.failpoint.FailPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -316,7 +316,7 @@ final class CrashIT {
                 .asString()
                 .contains("the node cannot go on: a defect in the thread ")
                 .endsWith(trace.toString());
-        assertThat(trace).content().contains("at dev.lockstep.periodic.Periodic");
+        assertThat(trace).content().contains("at dev.lockstep.base.periodic.Periodic");
         victim.start();
         judge("a defect");
     }

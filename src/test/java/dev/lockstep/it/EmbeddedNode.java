@@ -1,8 +1,8 @@
 package dev.lockstep.it;
 
-import dev.lockstep.api.ApiServer;
-import dev.lockstep.node.NodeConfig;
-import dev.lockstep.state.StartRefused;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.api.ApiServer;
+import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,7 +27,7 @@ final class EmbeddedNode extends Process {
     }
 
     private void run(NodeConfig config) {
-        try (var node = dev.lockstep.node.Node.start(config, this::print, this::fail);
+        try (var node = dev.lockstep.interfaces.node.Node.start(config, this::print, this::fail);
                 ApiServer api = ApiServer.start(config.http(), null, node)) {
             node.announceApi(api.address());
             stop.await();

@@ -2,8 +2,8 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.cli.text.ExitCode;
-import dev.lockstep.failpoint.FailPoint;
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+
 /// Two servers that take each other for far. The second one has a private address behind a forwarded port.
 
 @Timeout(value = 4, unit = TimeUnit.MINUTES)

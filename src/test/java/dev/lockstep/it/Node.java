@@ -1,10 +1,10 @@
 package dev.lockstep.it;
 
-import dev.lockstep.cluster.Peers;
-import dev.lockstep.model.Address;
-import dev.lockstep.model.NodeId;
-import dev.lockstep.node.NodeConfig;
-import dev.lockstep.state.InvalidConfiguration;
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.members.Peers;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;

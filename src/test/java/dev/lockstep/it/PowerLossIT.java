@@ -2,8 +2,8 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.disk.folder.UniqueMounts;
 import dev.lockstep.effort.Effort;
-import dev.lockstep.folder.UniqueMounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

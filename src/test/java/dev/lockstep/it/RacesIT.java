@@ -3,9 +3,9 @@ package dev.lockstep.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.folder.NativeFolderRoot;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.RenameMode;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

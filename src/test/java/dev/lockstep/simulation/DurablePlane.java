@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.Name;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.simulation.SimulatedDisk.Dentry;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.ArrayList;

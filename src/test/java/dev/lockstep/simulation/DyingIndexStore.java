@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.index.IndexStore;
-import dev.lockstep.index.IndexStore.Write;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.IndexStore;
+import dev.lockstep.disk.index.IndexStore.Write;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiPredicate;

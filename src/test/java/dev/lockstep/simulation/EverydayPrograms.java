@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.util.ArrayList;
 import java.util.List;

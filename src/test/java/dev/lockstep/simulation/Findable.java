@@ -1,13 +1,13 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.HistoryRecord;
-import dev.lockstep.content.ContentStore;
-import dev.lockstep.content.OpenContent;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.disk.folder.metadata.Kind;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -2,10 +2,10 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.effort.Effort;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.folder.FolderRoot;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.ArrayList;

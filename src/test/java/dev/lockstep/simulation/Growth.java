@@ -1,11 +1,11 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.Entry;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Digest;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.nio.file.Path;

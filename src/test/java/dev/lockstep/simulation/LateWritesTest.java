@@ -2,7 +2,7 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.content.StagedName;
-import dev.lockstep.content.UndoneFiles;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.Stamp;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Change;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.EntryId;
-import dev.lockstep.model.RelativePath;
-import dev.lockstep.model.Revision;
-import dev.lockstep.scan.DirtyPaths;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.content.StagedName;
+import dev.lockstep.disk.content.UndoneFiles;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.replication.scan.DirtyPaths;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -207,12 +207,12 @@ final class Ledger {
     /// its user's, damaged or not.
     void lost(BeforeLoss before, List<DurablePlane.Damaged> files) {
         SimulatedMachine machine = before.machine();
-        dev.lockstep.index.FolderIndex index = new dev.lockstep.index.FolderIndex(machine.indexStore());
+        dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
         // What told one loss from the next is gone with the next.
         damaged.entrySet()
                 .removeIf(one -> one.getValue().machine() == machine
                         && one.getValue().isOfUser()
-                        && index.names(new dev.lockstep.index.Inode(
+                        && index.names(new dev.lockstep.disk.index.Inode(
                                         one.getKey().stamp().device(),
                                         one.getKey().stamp().inode(),
                                         one.getKey().stamp().birthNanos(),

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.Name;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.simulation.SimulatedDisk.Dentry;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.ArrayList;

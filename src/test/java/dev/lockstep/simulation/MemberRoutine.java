@@ -1,9 +1,9 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.cluster.JoinTerms.Duty;
-import dev.lockstep.cluster.Seats;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.members.JoinTerms.Duty;
+import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.Limits;
+import dev.lockstep.base.model.Limits;
 import dev.lockstep.simulation.Script.Happening;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,16 +1,16 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.HistoryLimits;
-import dev.lockstep.content.ContentStore;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.index.MemoryIndexStore;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
-import dev.lockstep.model.Retention;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Retention;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryLimits;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.index.MemoryIndexStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
 /// Checks that the deletion or overwriting of a whole folder can be undone, although the folder is several times as
 /// large as the floors of the history, a file is saved all the time, and the nodes prune and restart. For one thread.
 

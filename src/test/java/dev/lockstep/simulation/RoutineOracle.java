@@ -1,12 +1,12 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.HistoryRecord;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Digest;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.EntryId;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

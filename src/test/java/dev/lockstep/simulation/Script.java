@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.cluster.JoinTerms;
+import dev.lockstep.cluster.members.JoinTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

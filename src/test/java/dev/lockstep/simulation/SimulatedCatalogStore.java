@@ -1,9 +1,9 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.BuildWithoutJournal;
-import dev.lockstep.catalog.MemoryStore;
-import dev.lockstep.catalog.OrderedStore;
-import dev.lockstep.model.Bytes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.catalog.records.BuildWithoutJournal;
+import dev.lockstep.cluster.catalog.store.MemoryStore;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.consensus.Consensus;
-import dev.lockstep.consensus.LogCluster;
-import dev.lockstep.consensus.TapeState;
-import dev.lockstep.model.Address;
-import dev.lockstep.model.Member;
-import dev.lockstep.model.NodeId;
-import dev.lockstep.model.StoreId;
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.LogCluster;
+import dev.lockstep.cluster.consensus.TapeState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

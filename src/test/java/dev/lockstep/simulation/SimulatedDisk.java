@@ -1,14 +1,14 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.folder.Stamp;
-import dev.lockstep.linux.Errno;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
-import dev.lockstep.watch.Hint.Cause;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.watch.Hint.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.FileHandle;
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.Stamp;
-import dev.lockstep.linux.Errno;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

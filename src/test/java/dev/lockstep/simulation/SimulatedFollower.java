@@ -1,12 +1,12 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.JournalLine;
-import dev.lockstep.model.Content;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.EntryId;
-import dev.lockstep.query.Changes;
-import dev.lockstep.query.Changes.Answer;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.Changes.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.index.IndexStore;
-import dev.lockstep.index.IndexStore.Write;
-import dev.lockstep.model.Bytes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.index.IndexStore;
+import dev.lockstep.disk.index.IndexStore.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.consensus.Commit;
-import dev.lockstep.consensus.ConsensusContractTest;
-import dev.lockstep.consensus.LogCluster;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Member;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.Commit;
+import dev.lockstep.cluster.consensus.ConsensusContractTest;
+import dev.lockstep.cluster.consensus.LogCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.replica.ControlLoop;
+import dev.lockstep.replication.replica.core.ControlLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,15 +1,15 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.OrderedStore;
-import dev.lockstep.cluster.JoinTerms;
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Member;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
-import dev.lockstep.model.StoreId;
-import dev.lockstep.replica.PreviousRun;
-import dev.lockstep.replica.SyncPoint;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.cluster.members.JoinTerms;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.replication.replica.recovery.PreviousRun;
+import dev.lockstep.replication.replica.recovery.SyncPoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

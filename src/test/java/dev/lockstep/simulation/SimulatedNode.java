@@ -1,14 +1,14 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.consensus.Consensus;
-import dev.lockstep.consensus.ConsensusStatus;
-import dev.lockstep.consensus.ConsensusStatus.RaftRole;
-import dev.lockstep.consensus.MemberChange;
-import dev.lockstep.consensus.MemberList;
-import dev.lockstep.consensus.ReplicatedState;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Limits;
-import dev.lockstep.model.Member;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.ConsensusStatus;
+import dev.lockstep.cluster.consensus.ConsensusStatus.RaftRole;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberList;
+import dev.lockstep.cluster.consensus.ReplicatedState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

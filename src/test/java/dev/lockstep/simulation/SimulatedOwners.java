@@ -1,11 +1,11 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.catalog.Catalog;
-import dev.lockstep.catalog.Command;
-import dev.lockstep.catalog.CommandCodec;
-import dev.lockstep.model.Attributes;
-import dev.lockstep.model.Entry;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.time.Duration;

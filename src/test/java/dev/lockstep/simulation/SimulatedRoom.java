@@ -1,12 +1,12 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.content.ContentStore;
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.FreeSpace;
-import dev.lockstep.linux.Errno;
-import dev.lockstep.model.Limits;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.metadata.FreeSpace;
+import dev.lockstep.disk.linux.Errno;
 
 /// The free space on the disk of a machine. A node that takes the spare of its log with a content that it
 /// receives violates a guarantee. Writes fail only by [Script.Happening.WritesFail].

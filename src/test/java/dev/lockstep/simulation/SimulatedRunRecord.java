@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.replica.PowerLoss;
-import dev.lockstep.replica.PreviousRun;
+import dev.lockstep.replication.replica.recovery.PowerLoss;
+import dev.lockstep.replication.replica.recovery.PreviousRun;
 import java.time.Duration;
 import java.util.Optional;
 

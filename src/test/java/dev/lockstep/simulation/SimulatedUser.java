@@ -1,12 +1,12 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.FolderException;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.ignore.IgnoreRules;
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.simulation.SimulatedDisk.Dentry;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.content.StagedName;
-import dev.lockstep.folder.Kind;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.StagedName;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.replication.watch.Echo;
+import dev.lockstep.replication.watch.Hint;
+import dev.lockstep.replication.watch.Hint.Cause;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
-import dev.lockstep.watch.Echo;
-import dev.lockstep.watch.Hint;
-import dev.lockstep.watch.Hint.Cause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;

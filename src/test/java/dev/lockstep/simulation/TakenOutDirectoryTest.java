@@ -2,8 +2,8 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.effort.Effort;
-import dev.lockstep.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
 import java.util.ArrayList;

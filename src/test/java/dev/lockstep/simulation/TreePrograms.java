@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.Name;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.model.Bytes;
+import dev.lockstep.base.model.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
-import dev.lockstep.folder.RenameMode;
-import dev.lockstep.model.RelativePath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 
 /// One system call of a program, or what one command does at once. A step that the disk refuses does nothing.
 sealed interface UserStep {

@@ -1,0 +1,97 @@
+package dev.lockstep.base.model;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/// An immutable sequence of bytes with value equality, ordered as unsigned bytes.
+public final class Bytes implements Comparable<Bytes> {
+    public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+    private final byte[] array;
+    /// 0 until [#hashCode()] is called.
+    private int hash;
+
+    /// Null until [Digest#of] is called: a small file passes several stages that each need it.
+    @Nullable
+    Digest digest;
+
+    private Bytes(byte[] array) {
+        this.array = array;
+    }
+
+    /// Takes ownership of `array`: the caller must not write to it again.
+    public static Bytes wrap(byte[] array) {
+        return array.length == 0 ? EMPTY : new Bytes(array);
+    }
+
+    public static Bytes copyOf(ByteBuffer buffer) {
+        byte[] copy = new byte[buffer.remaining()];
+        buffer.get(copy);
+        return wrap(copy);
+    }
+
+    public static Bytes utf8(String text) {
+        return wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public int size() {
+        return array.length;
+    }
+
+    public byte at(int index) {
+        return array[index];
+    }
+
+    public byte[] toArray() {
+        return array.clone();
+    }
+
+    /// The array itself, not a copy. The caller must not write to it.
+    public byte[] unsafeArray() {
+        return array;
+    }
+
+    public ByteBuffer buffer() {
+        return ByteBuffer.wrap(array).asReadOnlyBuffer();
+    }
+
+    public Bytes slice(int from, int to) {
+        return wrap(Arrays.copyOfRange(array, from, to));
+    }
+
+    public String toUtf8() {
+        return new String(array, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public int compareTo(Bytes other) {
+        return Arrays.compareUnsigned(array, other.array);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Bytes bytes && Arrays.equals(array, bytes.array);
+    }
+
+    /// FNV-1a. [Arrays#hashCode(byte[])] gives many keys the same hash if two adjacent bytes differ, as in inode
+    /// numbers.
+    @Override
+    public int hashCode() {
+        if (hash == 0) {
+            int computed = 0x811c9dc5;
+            for (byte one : array) {
+                computed = (computed ^ (one & 0xff)) * 0x01000193;
+            }
+            hash = computed;
+        }
+        return hash;
+    }
+
+    @Override
+    public String toString() {
+        return HexFormat.of().formatHex(array);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.lockstep.base.model;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// Selects the first elements in an order from any number of them (top-k), in memory for those alone. One thread.
+public final class FirstInOrder<T> {
+    private final Comparator<? super T> order;
+    private final int limit;
+    private final PriorityQueue<T> lastOnTop;
+
+    /// @param limit at least 1
+    public FirstInOrder(Comparator<? super T> order, int limit) {
+        this.order = order;
+        this.limit = limit;
+        this.lastOnTop = new PriorityQueue<>(order.reversed());
+    }
+
+    public void add(T element) {
+        if (lastOnTop.size() < limit) {
+            lastOnTop.add(element);
+        } else if (order.compare(element, lastOnTop.element()) < 0) {
+            lastOnTop.remove();
+            lastOnTop.add(element);
+        }
+    }
+
+    public List<T> toList() {
+        return lastOnTop.stream().sorted(order).toList();
+    }
+}

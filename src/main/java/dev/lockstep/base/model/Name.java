@@ -1,0 +1,70 @@
+package dev.lockstep.base.model;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// The name of an entry in its directory: 1 to 255 bytes, as the file system stores them, without an encoding or
+/// normalisation.
+public record Name(Bytes bytes) implements Comparable<Name> {
+    public static final int BYTES_MAX = 255;
+
+    /// @throws IllegalArgumentException if Linux would not take the name, or it is `.` or `..`
+    public Name {
+        if (!isValid(bytes)) {
+            throw new IllegalArgumentException("not a file name: " + Escaped.of(bytes));
+        }
+    }
+
+    public static Name of(String text) {
+        return new Name(Bytes.utf8(text));
+    }
+
+    public static boolean isValid(Bytes bytes) {
+        int size = bytes.size();
+        if (size == 0 || size > BYTES_MAX) {
+            return false;
+        }
+        for (int i = 0; i < size; i++) {
+            if (bytes.at(i) == 0 || bytes.at(i) == '/') {
+                return false;
+            }
+        }
+        boolean isDot = size == 1 && bytes.at(0) == '.';
+        boolean isDotDot = size == 2 && bytes.at(0) == '.' && bytes.at(1) == '.';
+        return !isDot && !isDotDot;
+    }
+
+    /// Whether the bytes are well-formed UTF-8.
+    public boolean isUtf8() {
+        try {
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.unsafeArray()));
+            return true;
+        } catch (CharacterCodingException malformed) {
+            return false;
+        }
+    }
+
+    /// Written by hand for speed: each edit compares many names.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Name name && bytes.equals(name.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return bytes.hashCode();
+    }
+
+    @Override
+    public int compareTo(Name other) {
+        return bytes.compareTo(other.bytes);
+    }
+
+    /// See [Escaped].
+    @Override
+    public String toString() {
+        return Escaped.of(bytes);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.lockstep.base.model;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// The name of a node, chosen by the administrator.
+///
+/// @param value 1 to 63 of `a-z 0-9 . _ -`, beginning with a letter or digit
+public record NodeId(String value) implements Comparable<NodeId> {
+    private static final Pattern FORM = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");
+
+    /// @throws IllegalArgumentException if the value has another form
+    public NodeId {
+        if (!FORM.matcher(value).matches()) {
+            throw new IllegalArgumentException("not a node id (1 to 63 of a-z 0-9 . _ -): " + value);
+        }
+    }
+
+    /// Parses a name that a user typed; upper case is accepted.
+    ///
+    /// @throws IllegalArgumentException if the text is malformed; the message shows the right form
+    public static NodeId typed(String text) {
+        String name = text.strip().toLowerCase(Locale.ROOT);
+        if (!FORM.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "not a node id: " + text + "; write 1 to 63 of a-z 0-9 . _ -, such as server1");
+        }
+        return new NodeId(name);
+    }
+
+    @Override
+    public int compareTo(NodeId other) {
+        return value.compareTo(other.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

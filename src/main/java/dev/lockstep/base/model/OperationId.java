@@ -1,0 +1,14 @@
+package dev.lockstep.base.model;
+
+/// Identifies a proposal, so that it takes effect only once even if it is proposed several times.
+///
+/// @param node the proposer
+/// @param incarnation number of the proposer's session, `>= 1`
+/// @param sequence number of the proposal in that session, `>= 1`
+public record OperationId(NodeId node, long incarnation, long sequence) {
+    public OperationId {
+        if (incarnation < 1 || sequence < 1) {
+            throw new IllegalArgumentException("not an operation id: " + incarnation + "/" + sequence);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.lockstep.base.model;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the files that people type, however their editor has saved them: with a byte order mark, as UTF-16 or
+/// Windows-1252, with Windows line ends, or with no-break spaces from a web page.
+///
+/// @param text   without a byte order mark; lines end with `\n`
+/// @param isUtf8 false if the file is not valid Unicode, so that Windows-1252 was assumed
+public record SavedText(String text, boolean isUtf8) {
+    private static final char MARK = '\ufeff';
+    private static final Charset WESTERN = Charset.forName("windows-1252");
+    private static final Pattern LINE_END = Pattern.compile("\\r\\n?");
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("[\u00a0\u2007\u202f]");
+    /// A byte order mark is in the middle of a file that was made of two.
+    private static final Pattern ZERO_WIDTH = Pattern.compile("[\u200b\u2060\ufeff]");
+
+    public static SavedText of(Bytes saved) {
+        Bytes bytes = utf8(saved);
+        String text = bytes.toUtf8();
+        boolean isUtf8 = Bytes.utf8(text).equals(bytes);
+        return new SavedText(
+                LINE_END.matcher(isUtf8 ? text : new String(bytes.unsafeArray(), WESTERN))
+                        .replaceAll("\n"),
+                isUtf8);
+    }
+
+    /// The lines with [ordinary spaces][#withOrdinarySpaces], and without white space around them.
+    public List<String> lines() {
+        return withOrdinarySpaces(text).lines().map(String::strip).toList();
+    }
+
+    /// Replaces no-break spaces by ordinary ones, and removes characters that have no width.
+    public static String withOrdinarySpaces(String text) {
+        return ZERO_WIDTH.matcher(NO_BREAK_SPACE.matcher(text).replaceAll(" ")).replaceAll("");
+    }
+
+    /// Names the first character that [#withOrdinarySpaces] would change, such as `a no-break space (U+00A0)`.
+    public static Optional<String> invisibleCharacter(String text) {
+        return describe("a no-break space", NO_BREAK_SPACE.matcher(text))
+                .or(() -> describe("an invisible character", ZERO_WIDTH.matcher(text)));
+    }
+
+    private static Optional<String> describe(String kind, Matcher character) {
+        return character
+                .results()
+                .findFirst()
+                .map(found -> "%s (U+%04X)".formatted(kind, (int) found.group().charAt(0)));
+    }
+
+    /// Removes a byte order mark, and converts UTF-16 to UTF-8. All other bytes stay unchanged, for files that list
+    /// file names, which may be in any encoding.
+    ///
+    /// @param saved without the character NUL: zero bytes identify UTF-16 that has no mark
+    public static Bytes utf8(Bytes saved) {
+        Charset wide = wide(saved);
+        if (wide != null) {
+            String text = new String(saved.unsafeArray(), wide);
+            return Bytes.utf8(text.charAt(0) == MARK ? text.substring(1) : text);
+        }
+        Bytes mark = Bytes.utf8(String.valueOf(MARK));
+        boolean isMarked =
+                saved.size() >= mark.size() && saved.slice(0, mark.size()).equals(mark);
+        return isMarked ? saved.slice(mark.size(), saved.size()) : saved;
+    }
+
+    private static @Nullable Charset wide(Bytes saved) {
+        if (saved.size() < 2) {
+            return null;
+        }
+        int first = saved.at(0) & 0xff;
+        int second = saved.at(1) & 0xff;
+        if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
+            return StandardCharsets.UTF_16LE;
+        }
+        return (first == 0xfe && second == 0xff) || (first == 0 && second != 0) ? StandardCharsets.UTF_16BE : null;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.lockstep.base.model;
+
+import java.util.regex.Pattern;
+
+/// The identity of a state directory, never reused: random, or the digest of the key with which its node
+/// authenticates.
+///
+/// @param value 16 lower-case hexadecimal digits if random, 32 if it is the digest of a key
+public record StoreId(String value) implements Comparable<StoreId> {
+    private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}|[0-9a-f]{32}");
+    private static final int KEY_DIGITS = 32;
+
+    /// @throws IllegalArgumentException if the value has another form
+    public StoreId {
+        if (!FORM.matcher(value).matches()) {
+            throw new IllegalArgumentException("not a store id (16 or 32 hexadecimal digits): " + value);
+        }
+    }
+
+    /// Whether this is the digest of a key, so that no other node can impersonate the store.
+    public boolean isKey() {
+        return value.length() == KEY_DIGITS;
+    }
+
+    @Override
+    public int compareTo(StoreId other) {
+        return value.compareTo(other.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

@@ -1,0 +1,64 @@
+package dev.lockstep.base.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+import dev.lockstep.base.model.Bytes;
+import java.io.IOException;
+
+/// Converts messages and their fields to and from [Bytes].
+public final class Messages {
+    /// Limits the nesting of messages, and of groups in unknown fields. Must be equal on all nodes.
+    private static final int NESTING_MAX = 16;
+
+    private Messages() {}
+
+    public static Bytes encode(MessageLite message) {
+        return Bytes.wrap(message.toByteArray());
+    }
+
+    /// Encodes a message and one more field of bytes, all but the value of that field, which has to follow.
+    public static Bytes encodeUpToValue(MessageLite message, int fieldNumber, int valueBytes) {
+        int size = message.getSerializedSize() + CodedOutputStream.computeUInt32Size(fieldNumber, valueBytes);
+        byte[] bytes = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            message.writeTo(out);
+            out.writeTag(fieldNumber, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(valueBytes);
+        } catch (IOException tooSmall) {
+            throw new IllegalStateException("the size was computed wrongly", tooSmall);
+        }
+        return Bytes.wrap(bytes);
+    }
+
+    /// The message shares the array of `bytes`.
+    ///
+    /// @throws IllegalArgumentException if the bytes are malformed
+    public static <M> M decode(Parser<M> parser, Bytes bytes) {
+        CodedInputStream in = share(bytes).newCodedInput();
+        in.enableAliasing(true);
+        in.setRecursionLimit(NESTING_MAX);
+        try {
+            M message = parser.parseFrom(in);
+            in.checkLastTagWas(0);
+            return message;
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("not a message: " + malformed.getMessage(), malformed);
+        }
+    }
+
+    /// A field that shares the array of `bytes`.
+    public static ByteString share(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
+    }
+
+    public static Bytes copy(ByteString field) {
+        return Bytes.wrap(field.toByteArray());
+    }
+}

@@ -1,7 +1,0 @@
-/// Text for and from the terminal: tables, amounts, questions, messages and exit statuses.
-///
-/// May use `overview` and `state`.
-@NullMarked
-package dev.lockstep.cli.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which stores may join the cluster. An invitation admits the first store, in log order, that presents
+/// its secret. That store may then join, also after a restart.
+final class Admissions {
+    /// The limit of open invitations. Beyond it, a new one replaces the one that expires first.
+    static final int INVITATIONS_MAX = 64;
+
+    private Admissions() {}
+
+    static OrderedStore.Batch invite(OrderedStore.Records records, Command.Invite invite) {
+        OrderedStore.Batch batch = new OrderedStore.Batch();
+        Oldest oldest = new Oldest();
+        records.scan(Keys.first(Keys.INVITATION), Keys.after(Keys.INVITATION), oldest::take);
+        if (oldest.count >= INVITATIONS_MAX && oldest.key != null) {
+            batch.delete(oldest.key);
+        }
+        byte[] until =
+                ByteBuffer.allocate(Long.BYTES).putLong(invite.untilMillis()).array();
+        return batch.put(Keys.invitation(invite.secret()), Bytes.wrap(until));
+    }
+
+    private static final class Oldest {
+        private @Nullable Bytes key;
+        private long untilMillis = Long.MAX_VALUE;
+        private int count;
+
+        private boolean take(Bytes invitation, Bytes until) {
+            count++;
+            if (until.buffer().getLong() < untilMillis) {
+                untilMillis = until.buffer().getLong();
+                key = invitation;
+            }
+            return true;
+        }
+    }
+
+    /// Does nothing if the invitation was used.
+    static OrderedStore.Batch admit(OrderedStore.Records records, Command.Admit admit) {
+        OrderedStore.Batch batch = new OrderedStore.Batch();
+        if (invitedUntil(records, admit.secret()).isPresent()) {
+            batch.delete(Keys.invitation(admit.secret()));
+            batch.put(Keys.admitted(admit.node()), Bytes.utf8(admit.store().value()));
+        }
+        return batch;
+    }
+
+    static Optional<Long> invitedUntil(OrderedStore.Records records, Digest secret) {
+        return Optional.ofNullable(records.get(Keys.invitation(secret)))
+                .map(until -> until.buffer().getLong());
+    }
+
+    static Optional<StoreId> admitted(OrderedStore.Records records, NodeId node) {
+        return Optional.ofNullable(records.get(Keys.admitted(node))).map(store -> new StoreId(store.toUtf8()));
+    }
+}

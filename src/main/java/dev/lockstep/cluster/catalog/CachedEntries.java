@@ -1,0 +1,29 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.disk.index.LruCache;
+import org.jspecify.annotations.Nullable;
+
+/// Caches the recently read entries of records that do not change. A reader of many files needs the parent
+/// directories of each, and would otherwise read them from the store again for every file. Thread-safe.
+final class CachedEntries implements OrderedStore.Records {
+    private final OrderedStore.Records records;
+    private final LruCache<Bytes, Bytes> entries;
+
+    CachedEntries(OrderedStore.Records records) {
+        this.records = records;
+        this.entries = new LruCache<>(records::get);
+    }
+
+    @Override
+    public synchronized @Nullable Bytes get(Bytes key) {
+        return key.at(0) == Keys.ENTRY ? entries.get(key) : records.get(key);
+    }
+
+    @Override
+    public void scan(Bytes from, Bytes to, OrderedStore.Visitor visitor) {
+        records.scan(from, to, visitor);
+    }
+}

@@ -1,0 +1,42 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.naming.ConflictMark;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/// The name of a conflict copy: `stem (conflict node1 1a2b3c4d).ext`, computed from the wanted name, the proposer
+/// and the content. If the wanted name has such a mark already, the new one replaces it, so that names do not
+/// grow.
+///
+/// @param wanted the name that is taken
+/// @param node the proposer of the change that caused the conflict
+/// @param fingerprint distinguishes contents
+record ConflictName(Name wanted, NodeId node, Digest fingerprint) {
+    /// @param attempt 1 for the name without a number, then counting up
+    Name name(long attempt) {
+        ConflictMark.Parts parts = ConflictMark.parts(wanted);
+        byte[] start = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
+        byte[] end =
+                (ConflictMark.of(node, fingerprint, attempt) + parts.extension()).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] kept = cut(start, Name.BYTES_MAX - end.length);
+        byte[] all = Arrays.copyOf(kept, kept.length + end.length);
+        System.arraycopy(end, 0, all, kept.length, end.length);
+        return new Name(Bytes.wrap(all));
+    }
+
+    private byte[] cut(byte[] stem, int bytesMax) {
+        if (stem.length <= bytesMax) {
+            return stem;
+        }
+        int end = bytesMax;
+        // Bytes 10xxxxxx continue a UTF-8 character, which must not be divided.
+        while (wanted.isUtf8() && end > 0 && (stem[end] & 0xc0) == 0x80) {
+            end--;
+        }
+        return Arrays.copyOf(stem, end);
+    }
+}

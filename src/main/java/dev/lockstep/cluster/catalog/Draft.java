@@ -1,0 +1,329 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.HistoryLimits;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The tree after the commit that is being applied: the stored records, with the changes so far on top. Only for
+/// the applying thread.
+final class Draft implements Tree {
+    private static final Name FIRST_NAME = new Name(Bytes.wrap(new byte[] {1}));
+
+    private final OrderedStore.Records stored;
+    private final Summary before;
+    private final Map<EntryId, Optional<Stored>> known = new HashMap<>();
+
+    private NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
+    private NavigableMap<CatalogName, Optional<EntryId>> links = new TreeMap<>();
+    private List<Applied.Superseded> superseded = new ArrayList<>();
+    private List<HistoryStep> steps = new ArrayList<>();
+    private final List<EntryId> finished = new ArrayList<>();
+    private Revision now = Revision.NONE;
+    private Set<Change.Mark> marks = Set.of();
+    private HistoryRecord.@Nullable Signature by;
+    private EntryId nextId;
+
+    private record Stored(Bytes bytes, Entry entry) {}
+
+    Draft(OrderedStore.Records stored, Summary before) {
+        this.stored = stored;
+        this.before = before;
+        nextId = before.nextId();
+    }
+
+    /// Sets revision, signature and marks of the following changes.
+    void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
+        marks = itsMarks;
+        now = revision;
+        by = signature;
+    }
+
+    @Override
+    public @Nullable Entry entry(EntryId id) {
+        Optional<Entry> changed = entries.get(id);
+        return changed != null ? changed.orElse(null) : storedEntry(id);
+    }
+
+    @Override
+    public @Nullable Entry child(CatalogName catalogName) {
+        Optional<EntryId> changed = links.get(catalogName);
+        if (changed != null) {
+            return changed.map(this::entry).orElse(null);
+        }
+        Bytes id = stored.get(Keys.child(catalogName));
+        return id == null ? null : entry(Keys.id(id));
+    }
+
+    @Override
+    public boolean hasChildren(EntryId directory) {
+        CatalogName first = new CatalogName(directory, FIRST_NAME);
+        CatalogName end = new CatalogName(new EntryId(directory.value() + 1), FIRST_NAME);
+        if (links.subMap(first, end).values().stream().anyMatch(Optional::isPresent)) {
+            return true;
+        }
+        boolean[] found = {false};
+        stored.scan(Keys.firstChild(directory), Keys.afterChildren(directory), (key, _) -> {
+            found[0] = !links.containsKey(Keys.catalogName(key));
+            return !found[0];
+        });
+        return found[0];
+    }
+
+    @Override
+    public EntryId newId() {
+        EntryId id = nextId;
+        nextId = new EntryId(id.value() + 1);
+        return id;
+    }
+
+    @Override
+    public void put(Entry entry) {
+        Entry old = entry(entry.id());
+        if (old != null) {
+            detach(old);
+            noteSuperseded(old, entry);
+        }
+        noteStep(old, entry, HistoryRecord.What.DELETED);
+        entries.put(entry.id(), Optional.of(entry));
+        links.put(CatalogName.of(entry), Optional.of(entry.id()));
+    }
+
+    @Override
+    public void detach(Entry entry) {
+        CatalogName catalogName = CatalogName.of(entry);
+        Entry resident = child(catalogName);
+        // Another entry may have taken the catalog name after this one was detached.
+        if (resident != null && resident.id().equals(entry.id())) {
+            links.put(catalogName, Optional.empty());
+        }
+    }
+
+    @Override
+    public void remove(Entry entry, HistoryRecord.What what) {
+        detach(entry);
+        noteSuperseded(entry, null);
+        noteStep(entry, null, what);
+        entries.put(entry.id(), Optional.empty());
+    }
+
+    @Override
+    public void drop(Entry version, RelativePath path, HistoryRecord.What what) {
+        if (what == HistoryRecord.What.DROPPED) {
+            noteSuperseded(version, null);
+        }
+        steps.add(new HistoryStep(
+                version.id(), what, now, Objects.requireNonNull(by), version, Optional.of(path), Optional.of(marks)));
+    }
+
+    @Override
+    public void finish(EntryId id) {
+        finished.add(id);
+    }
+
+    @Override
+    public boolean attempt(BooleanSupplier attempt) {
+        NavigableMap<EntryId, Optional<Entry>> entriesBefore = new TreeMap<>(entries);
+        NavigableMap<CatalogName, Optional<EntryId>> linksBefore = new TreeMap<>(links);
+        List<Applied.Superseded> supersededBefore = new ArrayList<>(superseded);
+        List<HistoryStep> stepsBefore = new ArrayList<>(steps);
+        EntryId nextIdBefore = nextId;
+        if (attempt.getAsBoolean()) {
+            return true;
+        }
+        entries = entriesBefore;
+        links = linksBefore;
+        superseded = supersededBefore;
+        steps = stepsBefore;
+        nextId = nextIdBefore;
+        return false;
+    }
+
+    List<Applied.Superseded> superseded() {
+        return superseded;
+    }
+
+    /// The entries that the commit has written.
+    Map<EntryId, Entry> changed() {
+        Map<EntryId, Entry> changed = HashMap.newHashMap(entries.size());
+        entries.forEach((id, entry) -> entry.ifPresent(one -> changed.put(id, one)));
+        return changed;
+    }
+
+    /// The entries whose record differs from the stored one, and those that the commit created and removed.
+    NavigableSet<EntryId> touched() {
+        NavigableMap<EntryId, Optional<Entry>> touched = new TreeMap<>(entries);
+        touched.entrySet().removeIf(each -> {
+            Optional<Entry> now = each.getValue();
+            return now.isPresent() && now.get().equals(storedEntry(each.getKey()));
+        });
+        return touched.navigableKeySet();
+    }
+
+    /// Adds the changes to the batch.
+    ///
+    /// @param touched the current result of [#touched]
+    /// @return the new summary
+    Summary write(long logIndex, Set<EntryId> touched, OrderedStore.Batch batch, HistoryBounds bounds) {
+        Tally tally = new Tally(before);
+        for (EntryId id : touched) {
+            Entry old = storedEntry(id);
+            if (old != null) {
+                tally.leaves(old);
+            }
+            Entry entry = entry(id);
+            if (entry != null) {
+                tally.enters(entry);
+                batch.put(Keys.entry(id), RecordCodec.encode(entry));
+            } else if (old != null) {
+                batch.delete(Keys.entry(id));
+            }
+            boolean wasConflictCopy = old != null && old.isConflictCopy();
+            if (entry != null && entry.isConflictCopy()) {
+                batch.put(Keys.conflictCopy(id), Bytes.EMPTY);
+            } else if (wasConflictCopy) {
+                batch.delete(Keys.conflictCopy(id));
+            }
+        }
+        for (Map.Entry<CatalogName, Optional<EntryId>> link : links.entrySet()) {
+            Bytes key = Keys.child(link.getKey());
+            link.getValue().ifPresentOrElse(id -> batch.put(key, Keys.value(id)), () -> batch.delete(key));
+        }
+        long history = new History(stored, bounds, before).write(finished, steps, batch);
+        return tally.summary(logIndex, nextId, history, before.journal());
+    }
+
+    /// The changes of the touched entries, for the journal.
+    ///
+    /// @param batch after [#write]
+    List<Journal.Difference> differences(Set<EntryId> touched, OrderedStore.Batch batch) {
+        Map<EntryId, RelativePath> directories = new HashMap<>();
+        Map<EntryId, RelativePath> formerDirectories = new HashMap<>();
+        Set<EntryId> released = steps.stream()
+                .filter(step -> step.what() == HistoryRecord.What.RELEASED)
+                .map(HistoryStep::entry)
+                .collect(Collectors.toSet());
+        List<Journal.Difference> differences = new ArrayList<>();
+        for (EntryId id : touched) {
+            Stored old = stored(id);
+            Entry entry = entry(id);
+            if (old == null && entry == null) {
+                continue;
+            }
+            RelativePath from = old == null ? null : path(old.entry(), this::storedEntry, formerDirectories);
+            RelativePath path = entry == null ? from : path(entry, this::entry, directories);
+            differences.add(new Journal.Difference(
+                    Journal.what(old == null ? null : old.entry(), entry, released.contains(id)),
+                    Objects.requireNonNull(path),
+                    from,
+                    old == null ? null : old.bytes(),
+                    batch.writes()
+                            .getOrDefault(Keys.entry(id), Optional.empty())
+                            .orElse(null)));
+        }
+        // Last, because 1.0.0 counts the lines of a commit without them.
+        steps.stream().filter(step -> step.what().isLoser()).map(Draft::loss).forEach(differences::add);
+        return differences;
+    }
+
+    private static Journal.Difference loss(HistoryStep step) {
+        return new Journal.Difference(
+                Journal.ofLoser(step.what() == HistoryRecord.What.UNDONE),
+                step.path().orElseThrow(),
+                null,
+                RecordCodec.encode(Objects.requireNonNull(step.before())),
+                null);
+    }
+
+    /// @param directories the known paths of directories; this method adds to them
+    private static RelativePath path(
+            Entry entry, Function<EntryId, @Nullable Entry> tree, Map<EntryId, RelativePath> directories) {
+        RelativePath directory = directories.get(entry.parent());
+        if (directory == null) {
+            Deque<Name> names = new ArrayDeque<>();
+            for (Entry at = tree.apply(entry.parent()); at != null; at = tree.apply(at.parent())) {
+                names.addFirst(at.name());
+            }
+            directory = new RelativePath(List.copyOf(names));
+            directories.put(entry.parent(), directory);
+        }
+        return directory.child(entry.name());
+    }
+
+    private void noteSuperseded(Entry old, @Nullable Entry now) {
+        boolean isSame = now != null && now.content().equals(old.content());
+        if (!isSame && old.content() instanceof Content.File file) {
+            superseded.add(new Applied.Superseded(old.id(), file, old.revision()));
+        }
+    }
+
+    private void noteStep(@Nullable Entry old, @Nullable Entry entry, HistoryRecord.What end) {
+        Entry any = entry == null ? old : entry;
+        Optional<HistoryRecord.What> what = HistoryStep.what(old, entry, end);
+        if (any == null || by == null || what.isEmpty()) {
+            return;
+        }
+        Optional<RelativePath> path =
+                old == null || what.get() == HistoryRecord.What.EDITED ? Optional.empty() : path(old);
+        boolean isNewContent = old == null || !old.content().equals(any.content());
+        steps.add(new HistoryStep(
+                any.id(), what.get(), now, by, old, path, isNewContent ? Optional.of(marks) : Optional.empty()));
+    }
+
+    /// @return empty if the path is too long for the history, or an unfinished move has created a cycle of
+    ///     directories
+    private Optional<RelativePath> path(Entry entry) {
+        Deque<Name> names = new ArrayDeque<>();
+        int bytes = -1;
+        for (Entry at = entry; at != null; at = entry(at.parent())) {
+            names.addFirst(at.name());
+            bytes += 1 + at.name().bytes().size();
+            if (bytes > HistoryLimits.PATH_BYTES_MAX) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new RelativePath(List.copyOf(names)));
+    }
+
+    private @Nullable Entry storedEntry(EntryId id) {
+        Stored old = stored(id);
+        return old == null ? null : old.entry();
+    }
+
+    private @Nullable Stored stored(EntryId id) {
+        return before.isNew(id)
+                ? null
+                : known.computeIfAbsent(id, this::readEntry).orElse(null);
+    }
+
+    private Optional<Stored> readEntry(EntryId id) {
+        return Optional.ofNullable(stored.get(Keys.entry(id)))
+                .map(bytes -> new Stored(bytes, RecordCodec.entry(bytes)));
+    }
+}

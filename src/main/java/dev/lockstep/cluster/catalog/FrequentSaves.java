@@ -1,0 +1,92 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.HistoryCodec;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+
+/// Recognizes the intermediate versions of frequently saved files: those that several newer versions have followed, in
+/// the same entry or at the same path. The last version of a deleted or overwritten file is never among them.
+record FrequentSaves(OrderedStore.Records records) {
+    /// One save can make three versions: a program empties the file, writes it and renames it.
+    private static final int NEWER_MIN = 4;
+
+    boolean includes(HistoryRecord record) {
+        return record.isLoser()
+                ? countAt(Keys.LOSER, record.path().orElseThrow(), record.revision()) > NEWER_MIN
+                : isOftenChanged(
+                                record.entry(),
+                                record.superseded().orElseThrow().by(),
+                                record.isUnfinished())
+                        || isOftenReplaced(record.entry());
+    }
+
+    /// Lines that create, move or delete an entry stay as long as any version of it does, because an earlier tree needs
+    /// all of them.
+    boolean includes(JournalLine line) {
+        Entry entry = line.entry();
+        if (line.what().isLoser()) {
+            return true;
+        }
+        if (line.what() == JournalLine.What.ATTRIBUTES) {
+            Bytes live = records.get(Keys.entry(entry.id()));
+            return live == null || RecordCodec.entry(live).changed().logIndex() > line.logIndex();
+        }
+        Entry before = line.before().orElse(entry);
+        boolean isEdit =
+                line.what() == JournalLine.What.EDITED && CatalogName.of(before).equals(CatalogName.of(entry));
+        return (isEdit && isOftenChanged(entry.id(), new Revision(line.logIndex(), 0), mayBeUnfinished(before)))
+                || (!entry.content().isDirectory() && isOftenReplaced(entry.id()));
+    }
+
+    private boolean mayBeUnfinished(Entry version) {
+        Bytes key = Keys.history(version.id(), version.revision());
+        Bytes stored = records.get(key);
+        return stored == null || HistoryCodec.history(key, stored).isUnfinished();
+    }
+
+    /// @param countsUnfinished false for a whole version, which the parts of a slow writer do not push out
+    private boolean isOftenChanged(EntryId id, Revision since, boolean countsUnfinished) {
+        int[] newer = {records.get(Keys.latest(id)) == null ? 0 : 1};
+        records.scan(Keys.history(id, since), Keys.afterHistory(id), (key, stored) -> {
+            HistoryRecord record = HistoryCodec.history(key, stored);
+            newer[0] += record.state().isPresent() && (countsUnfinished || !record.isUnfinished()) ? 1 : 0;
+            return newer[0] < NEWER_MIN;
+        });
+        return newer[0] >= NEWER_MIN;
+    }
+
+    /// Whether a file was deleted, and several others at its path after it. Then the limit for one path may have
+    /// removed its records already.
+    boolean isOftenReplaced(EntryId id) {
+        return records.get(Keys.entry(id)) == null
+                && records.get(Keys.latest(id)) == null
+                && new HistoryReader(records)
+                        .end(id)
+                        .map(end -> countAt(Keys.DELETED, end.path().orElseThrow(), end.revision()) > NEWER_MIN)
+                        .orElse(true);
+    }
+
+    /// Whether [#isOftenReplaced(EntryId)] may apply to earlier files at the path.
+    boolean isOftenReplaced(RelativePath path) {
+        return countAt(Keys.DELETED, path, Revision.NONE) >= NEWER_MIN;
+    }
+
+    /// Stops counting beyond [#NEWER_MIN].
+    private int countAt(byte kind, RelativePath path, Revision since) {
+        int[] count = {0};
+        records.scan(
+                Keys.atPath(kind, path, since, EntryId.ROOT),
+                Keys.afterAtPath(kind, path),
+                (_, _) -> ++count[0] <= NEWER_MIN);
+        return count[0];
+    }
+}

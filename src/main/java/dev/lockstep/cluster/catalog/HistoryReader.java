@@ -1,0 +1,165 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.HistoryCodec;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the history from stored records.
+record HistoryReader(OrderedStore.Records records) {
+    private static final Comparator<HistoryRecord> NEWEST_FIRST =
+            Comparator.comparing(HistoryRecord::revision).reversed();
+
+    /// @param live the entry that is at the path now; null if there is none
+    List<HistoryRecord> of(RelativePath path, @Nullable Entry live, int limit) {
+        List<HistoryRecord> lines = new ArrayList<>();
+        if (live != null) {
+            current(live).ifPresent(lines::add);
+            addSuperseded(live.id(), lines);
+        }
+        for (EntryId id : listed(Keys.DELETED, path).reversed()) {
+            if (lines.size() < limit) {
+                addSuperseded(id, lines);
+            }
+        }
+        listed(Keys.LOSER, path).forEach(id -> addSuperseded(id, lines));
+        lines.sort(NEWEST_FIRST);
+        return lines.subList(0, Math.min(limit, lines.size()));
+    }
+
+    Optional<HistoryRecord> at(RelativePath path, @Nullable Entry live, Revision revision) {
+        List<EntryId> entries = listed(Keys.DELETED, path);
+        entries.addAll(listed(Keys.LOSER, path));
+        if (live != null) {
+            Optional<HistoryRecord> current =
+                    current(live).filter(line -> line.revision().equals(revision));
+            if (current.isPresent()) {
+                return current;
+            }
+            entries.add(live.id());
+        }
+        for (EntryId id : entries) {
+            Bytes key = Keys.history(id, revision);
+            Bytes stored = records.get(key);
+            if (stored != null) {
+                return Optional.of(HistoryCodec.history(key, stored));
+            }
+        }
+        return Optional.empty();
+    }
+
+    Optional<HistoryRecord> current(Entry live) {
+        return Optional.ofNullable(records.get(Keys.latest(live.id())))
+                .map(stored -> HistoryCodec.latest(stored).record(live, Optional.empty()));
+    }
+
+    Optional<HistoryRecord> end(EntryId id) {
+        List<HistoryRecord> lines = new ArrayList<>();
+        addSuperseded(id, lines);
+        return lines.stream().filter(line -> line.what().isEnd()).findFirst();
+    }
+
+    /// The entries that were deleted or released at the path, or the losers there, oldest first.
+    private List<EntryId> listed(byte kind, RelativePath path) {
+        List<EntryId> listed = new ArrayList<>();
+        records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(Keys.id(key)));
+        return listed;
+    }
+
+    void addSuperseded(EntryId id, List<HistoryRecord> lines) {
+        records.scan(
+                Keys.firstHistory(id),
+                Keys.afterHistory(id),
+                (key, stored) -> lines.add(HistoryCodec.history(key, stored)));
+    }
+
+    List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {
+        Bytes from = after == null
+                ? Keys.first(Keys.SUPERSEDED)
+                : Keys.superseded(after.superseded().orElseThrow().by(), after.entry(), after.revision());
+        return supersededAfter(from, limit);
+    }
+
+    List<HistoryRecord> supersededSince(long logIndex, int limit) {
+        Revision first = new Revision(logIndex + 1, 0);
+        return supersededAfter(Keys.superseded(first, EntryId.ROOT, Revision.NONE), limit);
+    }
+
+    private List<HistoryRecord> supersededAfter(Bytes from, int limit) {
+        List<Bytes> keys = new ArrayList<>();
+        records.scan(
+                from,
+                Keys.after(Keys.SUPERSEDED),
+                (key, _) -> keys.size() < limit && (key.equals(from) || keys.add(key)));
+        List<HistoryRecord> lines = new ArrayList<>();
+        for (Bytes each : keys) {
+            EntryId entry = Keys.historyEntry(each);
+            Revision revision = Keys.historyRevision(each);
+            Bytes key = Keys.history(entry, revision);
+            Bytes stored = records.get(key);
+            if (stored == null) {
+                throw new IllegalStateException(
+                        "the catalog is damaged: its list of old revisions names a record that is missing");
+            }
+            lines.add(HistoryCodec.history(key, stored));
+        }
+        return lines;
+    }
+
+    void each(Consumer<List<HistoryRecord>> action) {
+        List<HistoryRecord> ofOne = new ArrayList<>();
+        records.scan(Keys.first(Keys.HISTORY), Keys.after(Keys.HISTORY), (key, stored) -> {
+            if (!ofOne.isEmpty() && !ofOne.getFirst().entry().equals(Keys.historyEntry(key))) {
+                action.accept(List.copyOf(ofOne));
+                ofOne.clear();
+            }
+            return ofOne.add(HistoryCodec.history(key, stored));
+        });
+        if (!ofOne.isEmpty()) {
+            action.accept(List.copyOf(ofOne));
+        }
+    }
+
+    List<HistoryRecord> lastDeleted(RelativePath path) {
+        List<HistoryRecord> lines = new ArrayList<>();
+        addSuperseded(listed(Keys.DELETED, path).getLast(), lines);
+        return lines;
+    }
+
+    boolean isLastDeleted(HistoryRecord end) {
+        RelativePath path = end.path().orElseThrow();
+        Bytes own = Keys.atPath(Keys.DELETED, path, end.revision(), end.entry());
+        boolean[] isLast = {true};
+        records.scan(own, Keys.afterAtPath(Keys.DELETED, path), (key, _) -> {
+            isLast[0] = key.equals(own);
+            return isLast[0];
+        });
+        return isLast[0];
+    }
+
+    List<RelativePath> deletedBelow(RelativePath directory, int limit) {
+        List<RelativePath> paths = new ArrayList<>();
+        long[] weight = {0};
+        records.scan(Keys.firstDeletedBelow(directory), Keys.afterDeletedBelow(directory), (key, _) -> {
+            RelativePath path = Keys.deletedPath(key);
+            if (paths.isEmpty() || !paths.getLast().equals(path)) {
+                paths.add(path);
+                weight[0] += path.weight();
+            }
+            return paths.size() < limit && weight[0] < Limits.LIST_WEIGHT_MAX;
+        });
+        return paths;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The effect of one change on one file or symlink.
+///
+/// @param before the entry before the change; null if the change created it. For a loser, its version
+/// @param path the path before the change; empty for new entries and edits
+/// @param marks of a new content; empty if the change keeps the content
+record HistoryStep(
+        EntryId entry,
+        HistoryRecord.What what,
+        Revision now,
+        HistoryRecord.Signature by,
+        @Nullable Entry before,
+        Optional<RelativePath> path,
+        Optional<Set<Change.Mark>> marks) {
+    /// @param after the entry after the change; null if the change removed it
+    /// @param end the result if `after` is null
+    /// @return empty if history does not record the change: for directories, or if only attributes changed
+    static Optional<HistoryRecord.What> what(@Nullable Entry before, @Nullable Entry after, HistoryRecord.What end) {
+        Entry any = after == null ? before : after;
+        if (any == null || any.content().isDirectory()) {
+            return Optional.empty();
+        }
+        if (after == null) {
+            return Optional.of(end);
+        }
+        boolean wasConflictCopy = before != null && before.isConflictCopy();
+        if (after.isConflictCopy() && !wasConflictCopy) {
+            return Optional.of(HistoryRecord.What.CONFLICT_COPY);
+        }
+        if (before == null) {
+            return Optional.of(HistoryRecord.What.CREATED);
+        }
+        if (!before.content().equals(after.content())) {
+            return Optional.of(HistoryRecord.What.EDITED);
+        }
+        return CatalogName.of(before).equals(CatalogName.of(after))
+                ? Optional.empty()
+                : Optional.of(HistoryRecord.What.MOVED);
+    }
+}

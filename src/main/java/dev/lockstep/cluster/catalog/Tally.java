@@ -1,0 +1,57 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+
+/// Updates the number, total size and digest of the entries when entries are added or removed.
+final class Tally {
+    private final TreeDigest digest;
+    private long entries;
+    private long conflictCopies;
+    private long fileBytes;
+
+    Tally(Summary before) {
+        digest = new TreeDigest(before.digest());
+        entries = before.entries();
+        conflictCopies = before.conflictCopies();
+        fileBytes = before.fileBytes();
+    }
+
+    void enters(Entry entry) {
+        digest.add(entry);
+        entries++;
+        conflictCopies += entry.isConflictCopy() ? 1 : 0;
+        fileBytes += bytes(entry);
+    }
+
+    void leaves(Entry entry) {
+        digest.remove(entry);
+        entries--;
+        conflictCopies -= entry.isConflictCopy() ? 1 : 0;
+        fileBytes -= bytes(entry);
+    }
+
+    /// The total size of all files in a store.
+    static long fileBytes(OrderedStore.Records records) {
+        long[] sum = {0};
+        records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, value) -> {
+            sum[0] += bytes(RecordCodec.entry(value));
+            return true;
+        });
+        return sum[0];
+    }
+
+    private static long bytes(Entry entry) {
+        return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
+    }
+
+    /// @param history the number of superseded records
+    Summary summary(long appliedIndex, EntryId nextId, long history, Journal.Extent journal) {
+        return new Summary(
+                appliedIndex, nextId, entries, conflictCopies, digest.toDigest(), history, fileBytes, journal);
+    }
+}

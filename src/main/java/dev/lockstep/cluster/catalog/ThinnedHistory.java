@@ -1,0 +1,86 @@
+package dev.lockstep.cluster.catalog;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.catalog.records.Keys;
+import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+
+/// The extent of the older parts of history and journal, which lack the versions that [FrequentSaves] selects. Not
+/// thread-safe.
+
+final class ThinnedHistory {
+    private final Wire.ThinnedHistory.Builder stored;
+    private boolean isChanged;
+
+    ThinnedHistory(OrderedStore.Records records) {
+        Bytes bytes = records.get(Keys.THINNED);
+        stored = bytes == null
+                ? Wire.ThinnedHistory.newBuilder()
+                : RecordCodec.stored(
+                        "extent of the history", Wire.ThinnedHistory.parser(), bytes, Wire.ThinnedHistory::toBuilder);
+    }
+
+    /// The keys of [Keys#SUPERSEDED] before this one belong to the older part.
+    Bytes recordsEnd() {
+        return stored.getLastRecord().isEmpty()
+                ? Keys.first(Keys.SUPERSEDED)
+                : Keys.successor(Messages.copy(stored.getLastRecord()));
+    }
+
+    long records() {
+        return stored.getRecords();
+    }
+
+    /// Moves the oldest record of the newer part into the older one.
+    void addRecord(Bytes key) {
+        change().setLastRecord(Messages.share(key)).setRecords(records() + 1);
+    }
+
+    /// A record of either part was removed.
+    void removedRecord(Bytes key) {
+        if (records() > 0 && key.compareTo(recordsEnd()) < 0) {
+            change().setRecords(records() - 1);
+        }
+    }
+
+    /// The number of lines up to [Journal.Extent#since].
+    long lines() {
+        return stored.getLines();
+    }
+
+    void setLines(long count) {
+        change().setLines(count);
+    }
+
+    /// See [Catalog.View#oldestMoment].
+    long oldestMoment(Journal.Extent journal) {
+        return stored.hasOldestMoment() ? stored.getOldestMoment() : journal.since();
+    }
+
+    void raiseOldestMoment(long logIndex) {
+        change().setOldestMoment(Math.max(stored.getOldestMoment(), logIndex));
+    }
+
+    /// See [Catalog.View#forgottenDeletionMillis].
+    long forgottenMillis() {
+        return stored.getForgottenMillis();
+    }
+
+    void forgotDeletion(long clockMillis) {
+        change().setForgottenMillis(clockMillis);
+    }
+
+    void writeTo(OrderedStore.Batch batch) {
+        if (isChanged) {
+            batch.put(Keys.THINNED, Messages.encode(stored.build()));
+            isChanged = false;
+        }
+    }
+
+    private Wire.ThinnedHistory.Builder change() {
+        isChanged = true;
+        return stored;
+    }
+}

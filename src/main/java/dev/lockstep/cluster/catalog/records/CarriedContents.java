@@ -1,0 +1,64 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/// The contents in a command, numbered from 1. Files refer to a content by its number. The receiver computes the
+/// digest itself, so it is not sent.
+final class CarriedContents {
+    private static final CarriedContents NOTHING = new CarriedContents();
+
+    private final List<Content.File> files = new ArrayList<>();
+    private final Map<Digest, Integer> numbers = new HashMap<>();
+    private final SequencedMap<Digest, Bytes> contents = new LinkedHashMap<>();
+
+    static CarriedContents nothing() {
+        return NOTHING;
+    }
+
+    static CarriedContents of(List<Bytes> contents) {
+        CarriedContents carried = new CarriedContents();
+        contents.forEach(carried::add);
+        return carried;
+    }
+
+    private void add(Bytes content) {
+        Digest digest = Digest.of(content);
+        files.add(new Content.File(digest, content.size()));
+        numbers.putIfAbsent(digest, files.size());
+        contents.putIfAbsent(digest, content);
+    }
+
+    /// @return 0 if the command does not contain the file's content
+    int numberOf(Content.File file) {
+        return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
+    }
+
+    /// @throws IllegalArgumentException if no content has this number
+    Content.File file(int number) {
+        if (number < 1 || number > files.size()) {
+            throw new IllegalArgumentException("no content of number " + number);
+        }
+        return files.get(number - 1);
+    }
+
+    /// @throws IllegalArgumentException if the file's size differs from the size of its content in the command
+    Content.File checked(Content.File file) {
+        Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
+        if (content != null && content.size() != file.sizeBytes()) {
+            throw new IllegalArgumentException("a file of " + content.size() + " bytes said to be " + file.sizeBytes());
+        }
+        return file;
+    }
+
+    SequencedMap<Digest, Bytes> contents() {
+        return contents;
+    }
+}

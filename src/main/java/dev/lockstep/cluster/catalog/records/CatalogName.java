@@ -1,0 +1,18 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+
+/// A name in a directory of the catalog, taken or free.
+public record CatalogName(EntryId parent, Name name) implements Comparable<CatalogName> {
+    public static CatalogName of(Entry entry) {
+        return new CatalogName(entry.parent(), entry.name());
+    }
+
+    @Override
+    public int compareTo(CatalogName other) {
+        int order = parent.compareTo(other.parent);
+        return order != 0 ? order : name.compareTo(other.name);
+    }
+}

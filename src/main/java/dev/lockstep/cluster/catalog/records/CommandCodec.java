@@ -1,0 +1,429 @@
+package dev.lockstep.cluster.catalog.records;
+
+import static dev.lockstep.cluster.catalog.records.ValueCodec.read;
+import static dev.lockstep.cluster.catalog.records.ValueCodec.requireAtMost;
+import static dev.lockstep.cluster.catalog.records.ValueCodec.write;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Proposal;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Encodes and decodes the commands in the log. docs/inside/log-format.md has the rules.
+///
+/// Decoding returns the encoded command, except that each content appears once and its files have its size. Both
+/// directions check all bounds, except that the size of an encoded command is checked by who proposes it.
+public final class CommandCodec {
+    /// The most bytes of a readable command. The log takes fewer: [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX].
+    public static final int COMMAND_BYTES_MAX = 4 << 20;
+    /// The most entries in one move.
+    public static final int RELOCATIONS_MAX = 256;
+    /// The most names in a path.
+    public static final int DEPTH_MAX = 2048;
+
+    /// The newest format that this version reads.
+    public static final int FORMAT = 6;
+
+    /// The first format in which a [Change.Expected] can name the last change of an entry.
+    public static final int LAST_CHANGE = 2;
+
+    /// The first format with [Change.Mark], [Change.Finish] and [Change.Undone].
+    public static final int MARKS = 3;
+
+    /// The first format with more than [Proposal#GROUP_MAX] changes in a proposal.
+    public static final int MANY_CHANGES = 4;
+
+    /// The first format with [Command.UseOwnerNumbers] and [Attributes#DIRECTORY_BITS].
+    public static final int OWNER_NUMBERS = 5;
+    /// The first format with [Command.StepRemoval].
+    public static final int REMOVALS = 6;
+
+    /// The first format with a [HistoryCommand].
+    public static final int HISTORY_COMMANDS = 6;
+
+    private static final int BY_NUMBER = 1;
+
+    /// The bit of a mark is its index here.
+    private static final List<Change.Mark> MARK_BITS =
+            List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
+
+    private static final int IS_UNDONE = 8;
+
+    /// The first byte of every command, in all present and future formats: field 1, a varint. The format follows
+    /// in one byte.
+    private static final byte HEAD = 1 << 3;
+
+    private CommandCodec() {}
+
+    /// Encodes the command in the oldest format that can express it.
+    ///
+    /// @throws IllegalArgumentException if the command exceeds a bound
+    public static Bytes encode(Command command) {
+        Wire.Command.Builder message = Wire.Command.newBuilder().setFormat(formatFor(command));
+        switch (command) {
+            case Command.Propose(Proposal proposal) -> message.setProposal(proposal(proposal));
+            case Command.PermitReplacement(NodeId node, StoreId old) ->
+                message.setPermit(Wire.Permit.newBuilder().setNode(node.value()).setLostStore(old.value()));
+            case Command.Invite(Digest secret, long untilMillis) ->
+                message.setInvite(Wire.Invite.newBuilder()
+                        .setSecretDigest(Messages.share(secret.bytes()))
+                        .setUntilMillis(untilMillis));
+            case Command.Admit(Digest secret, NodeId node, StoreId store) ->
+                message.setAdmit(Wire.Admit.newBuilder()
+                        .setSecretDigest(Messages.share(secret.bytes()))
+                        .setNode(node.value())
+                        .setStore(store.value()));
+            case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
+            case Command.ChangeHistory(HistoryCommand history) ->
+                message.setHistory(HistoryCommandCodec.message(history).toByteString());
+            case Command.StepRemoval(long after, VoterRemoval removal) ->
+                message.setRemoval(Wire.RemovalStep.newBuilder()
+                        .setAfter(after)
+                        .setRemoval(removal.message())
+                        .build()
+                        .toByteString());
+        }
+        return Messages.encode(message.build());
+    }
+
+    private static int formatFor(Command command) {
+        List<Change> changes = command instanceof Command.Propose(Proposal proposal) ? proposal.changes() : List.of();
+        if (command instanceof Command.ChangeHistory) {
+            return HISTORY_COMMANDS;
+        }
+        if (command instanceof Command.StepRemoval) {
+            return REMOVALS;
+        }
+        if (command instanceof Command.UseOwnerNumbers || hasDirectoryBits(changes)) {
+            return OWNER_NUMBERS;
+        }
+        return changes.size() > changesMax(MARKS)
+                ? MANY_CHANGES
+                : changes.stream().mapToInt(CommandCodec::formatFor).max().orElse(1);
+    }
+
+    private static boolean hasDirectoryBits(List<Change> changes) {
+        return changes.stream().anyMatch(change -> switch (change) {
+            case Change.Put put -> put.attributes().directoryBits() != 0;
+            case Change.Undone undone -> undone.attributes().directoryBits() != 0;
+            case Change.SetAttributes set -> (set.mode().orElse(0) & Attributes.DIRECTORY_BITS) != 0;
+            case Change.Conditional conditional -> hasDirectoryBits(conditional.changes());
+            case Change.Move _, Change.Delete _, Change.Release _, Change.Finish _ -> false;
+        });
+    }
+
+    /// The most changes in a proposal of a format.
+    public static int changesMax(int format) {
+        return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
+    }
+
+    private static int formatFor(Change change) {
+        return switch (change) {
+            case Change.Put put -> put.marks().isEmpty() ? 1 : MARKS;
+            case Change.Finish _, Change.Undone _ -> MARKS;
+            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) ->
+                changes.stream()
+                        .mapToInt(CommandCodec::formatFor)
+                        .reduce(
+                                expected.stream().anyMatch(one -> one.changed().isPresent()) ? LAST_CHANGE : 1,
+                                Math::max);
+            case Change.Move _, Change.Delete _, Change.Release _, Change.SetAttributes _ -> 1;
+        };
+    }
+
+    /// The format that the bytes declare, 1 to 127; 0 if they are not a command of any format.
+    public static int formatOf(Bytes bytes) {
+        return bytes.size() >= 2 && bytes.at(0) == HEAD ? Math.max(0, bytes.at(1)) : 0;
+    }
+
+    /// Whether this version can read the format of the bytes. They may still be invalid.
+    public static boolean isOfKnownFormat(Bytes bytes) {
+        int format = formatOf(bytes);
+        return format >= 1 && format <= FORMAT;
+    }
+
+    /// @return empty if the bytes are not a valid command, or have another format
+    public static Optional<Command> decode(Bytes bytes) {
+        return decoded(bytes, new SentContents()).map(Decoded::command);
+    }
+
+    /// A command, and its contents by digest.
+    public record Decoded(Command command, Map<Digest, Bytes> contents) {}
+
+    public static Optional<Decoded> decoded(Bytes bytes, SentContents sent) {
+        if (bytes.size() > COMMAND_BYTES_MAX || !isOfKnownFormat(bytes)) {
+            return Optional.empty();
+        }
+        try {
+            Wire.Command command = Messages.decode(Wire.Command.parser(), bytes);
+            return switch (command.getKindCase()) {
+                case PROPOSAL -> Optional.of(proposal(command.getProposal(), formatOf(bytes), sent));
+                case PERMIT -> Optional.of(new Decoded(permit(command.getPermit()), Map.of()));
+                case INVITE -> Optional.of(new Decoded(invite(command.getInvite()), Map.of()));
+                case ADMIT -> Optional.of(new Decoded(admit(command.getAdmit()), Map.of()));
+                case KIND_NOT_SET -> ofNoKind(command, formatOf(bytes)).map(known -> new Decoded(known, Map.of()));
+            };
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Command> ofNoKind(Wire.Command command, int format) {
+        if (format >= REMOVALS && command.hasRemoval()) {
+            Wire.RemovalStep step = Messages.decode(Wire.RemovalStep.parser(), Messages.copy(command.getRemoval()));
+            return Optional.of(new Command.StepRemoval(step.getAfter(), VoterRemoval.of(step.getRemoval())));
+        }
+        if (format >= HISTORY_COMMANDS && command.hasHistory()) {
+            Wire.HistoryCommand history =
+                    Messages.decode(Wire.HistoryCommand.parser(), Messages.copy(command.getHistory()));
+            return Optional.of(new Command.ChangeHistory(HistoryCommandCodec.command(history)));
+        }
+        return format >= OWNER_NUMBERS && command.getOwners() == BY_NUMBER
+                ? Optional.of(new Command.UseOwnerNumbers())
+                : Optional.empty();
+    }
+
+    private static Command permit(Wire.Permit permit) {
+        return new Command.PermitReplacement(new NodeId(permit.getNode()), new StoreId(permit.getLostStore()));
+    }
+
+    private static Command invite(Wire.Invite invite) {
+        return new Command.Invite(new Digest(Messages.copy(invite.getSecretDigest())), invite.getUntilMillis());
+    }
+
+    private static Command admit(Wire.Admit admit) {
+        return new Command.Admit(
+                new Digest(Messages.copy(admit.getSecretDigest())),
+                new NodeId(admit.getNode()),
+                new StoreId(admit.getStore()));
+    }
+
+    private static Wire.Proposal proposal(Proposal proposal) {
+        CarriedContents carried = CarriedContents.of(proposal.contents());
+        Wire.Proposal.Builder message = Wire.Proposal.newBuilder()
+                .setNode(proposal.operation().node().value())
+                .setIncarnation(proposal.operation().incarnation())
+                .setSequence(proposal.operation().sequence())
+                .setClockMillis(proposal.clockMillis())
+                .setPerson(ByteString.copyFromUtf8(proposal.person()))
+                .setOpensSession(proposal.opensSession());
+        proposal.contents().forEach(content -> message.addContents(Messages.share(content)));
+        proposal.changes().forEach(change -> message.addChanges(change(change, carried)));
+        return message.build();
+    }
+
+    private static Decoded proposal(Wire.Proposal proposal, int format, SentContents sent) {
+        requireAtMost(changesMax(format), proposal.getChangesCount());
+        OperationId operation =
+                new OperationId(new NodeId(proposal.getNode()), proposal.getIncarnation(), proposal.getSequence());
+        CarriedContents carried = CarriedContents.of(sent.take(operation, proposal.getContentsList()));
+        List<Change> changes = proposal.getChangesList().stream()
+                .map(change -> change(change, carried, format))
+                .toList();
+        List<Bytes> contents = List.copyOf(carried.contents().values());
+        return new Decoded(
+                new Command.Propose(new Proposal(
+                        operation,
+                        changes,
+                        contents,
+                        proposal.getClockMillis(),
+                        proposal.getPerson().toStringUtf8(),
+                        proposal.getOpensSession())),
+                carried.contents());
+    }
+
+    private static Wire.Change change(Change change, CarriedContents carried) {
+        Wire.Change.Builder message = Wire.Change.newBuilder();
+        switch (change) {
+            case Change.Put put -> message.setPut(put(put, carried));
+            case Change.Undone(EntryPath entryPath, Content content, Attributes attributes) ->
+                message.setPut(
+                        put(new Change.Put(entryPath, Optional.empty(), Revision.NONE, content, attributes), carried)
+                                .toBuilder()
+                                .setMarks(IS_UNDONE));
+            case Change.Finish(EntryId entry, Revision revision) ->
+                message.setSetAttributes(Wire.SetAttributes.newBuilder()
+                        .setEntry(entry.value())
+                        .setFinished(write(revision).toByteString()));
+            case Change.Move(List<Change.Relocation> relocations) -> message.setMove(move(relocations));
+            case Change.Delete(EntryId entry, Revision base, EntryPath entryPath) ->
+                message.setDelete(Wire.Delete.newBuilder()
+                        .setEntry(entry.value())
+                        .setBase(write(base))
+                        .setPlace(write(entryPath)));
+            case Change.Release(EntryId entry, Revision base, EntryPath entryPath, Content.File rules) ->
+                message.setRelease(Wire.Release.newBuilder()
+                        .setEntry(entry.value())
+                        .setBase(write(base))
+                        .setPlace(write(entryPath))
+                        .setRules(write(rules, CarriedContents.nothing())));
+            case Change.SetAttributes set -> {
+                Wire.SetAttributes.Builder attributes =
+                        Wire.SetAttributes.newBuilder().setEntry(set.entry().value());
+                set.mode().ifPresent(attributes::setMode);
+                set.mtimeNanos().ifPresent(attributes::setMtimeNanos);
+                set.owner().ifPresent(attributes::setOwner);
+                set.group().ifPresent(attributes::setGroup);
+                message.setSetAttributes(attributes);
+            }
+            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) -> {
+                Wire.Conditional.Builder conditional = Wire.Conditional.newBuilder();
+                expected.forEach(one -> conditional.addExpected(expected(one)));
+                changes.forEach(one -> conditional.addChanges(change(one, carried)));
+                message.setConditional(conditional);
+            }
+        }
+        return message.build();
+    }
+
+    private static Change change(Wire.Change change, CarriedContents carried, int format) {
+        return switch (change.getKindCase()) {
+            case PUT -> put(change.getPut(), carried, format);
+            case MOVE -> move(change.getMove());
+            case DELETE -> {
+                Wire.Delete delete = change.getDelete();
+                yield new Change.Delete(
+                        new EntryId(delete.getEntry()), read(delete.getBase()), read(delete.getPlace()));
+            }
+            case SET_ATTRIBUTES ->
+                format >= MARKS && change.getSetAttributes().hasFinished()
+                        ? new Change.Finish(
+                                new EntryId(change.getSetAttributes().getEntry()),
+                                revision(change.getSetAttributes().getFinished()))
+                        : setAttributes(change.getSetAttributes(), format);
+            case RELEASE -> release(change.getRelease());
+            case CONDITIONAL ->
+                new Change.Conditional(
+                        change.getConditional().getExpectedList().stream()
+                                .map(each -> expected(each, format))
+                                .toList(),
+                        change.getConditional().getChangesList().stream()
+                                .map(each -> change(each, carried, format))
+                                .toList());
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a change of no kind");
+        };
+    }
+
+    private static Wire.Expected expected(Change.Expected expected) {
+        Wire.Expected.Builder message = Wire.Expected.newBuilder()
+                .setPlace(write(expected.entryPath()))
+                .setRevision(write(expected.revision()));
+        expected.entry().ifPresent(entry -> message.setEntry(entry.value()));
+        expected.changed()
+                .ifPresent(changed -> message.setChanged(write(changed).toByteString()));
+        return message.build();
+    }
+
+    private static Change.Expected expected(Wire.Expected expected, int format) {
+        return new Change.Expected(
+                read(expected.getPlace()),
+                expected.hasEntry() ? Optional.of(new EntryId(expected.getEntry())) : Optional.empty(),
+                read(expected.getRevision()),
+                format >= LAST_CHANGE && expected.hasChanged()
+                        ? Optional.of(revision(expected.getChanged()))
+                        : Optional.empty());
+    }
+
+    private static Wire.Put put(Change.Put put, CarriedContents carried) {
+        Wire.Put.Builder message = Wire.Put.newBuilder()
+                .setPlace(write(put.entryPath()))
+                .setBase(write(put.base()))
+                .setContent(write(put.content(), carried))
+                .setAttributes(write(put.attributes()));
+        put.entry().ifPresent(entry -> message.setEntry(entry.value()));
+        message.setMarks(put.marks().stream().mapToInt(CommandCodec::bit).sum());
+        return message.build();
+    }
+
+    private static Change put(Wire.Put put, CarriedContents carried, int format) {
+        if (!put.hasAttributes()) {
+            throw new IllegalArgumentException("content without attributes");
+        }
+        requireMode(put.getAttributes().getMode(), format);
+        int bits = format >= MARKS ? put.getMarks() : 0;
+        if ((bits & IS_UNDONE) != 0) {
+            return new Change.Undone(read(put.getPlace()), read(put.getContent(), carried), read(put.getAttributes()));
+        }
+        return new Change.Put(
+                read(put.getPlace()),
+                put.hasEntry() ? Optional.of(new EntryId(put.getEntry())) : Optional.empty(),
+                read(put.getBase()),
+                read(put.getContent(), carried),
+                read(put.getAttributes()),
+                bits == 0
+                        ? Set.of()
+                        : MARK_BITS.stream()
+                                .filter(mark -> (bits & bit(mark)) != 0)
+                                .collect(Collectors.toSet()));
+    }
+
+    private static int bit(Change.Mark mark) {
+        return 1 << MARK_BITS.indexOf(mark);
+    }
+
+    private static Revision revision(ByteString field) {
+        return read(Messages.decode(Wire.Revision.parser(), Messages.copy(field)));
+    }
+
+    private static Wire.Move move(List<Change.Relocation> relocations) {
+        requireAtMost(RELOCATIONS_MAX, relocations.size());
+        Wire.Move.Builder message = Wire.Move.newBuilder();
+        relocations.forEach(relocation -> message.addRelocations(Wire.Relocation.newBuilder()
+                .setEntry(relocation.entry().value())
+                .setTo(write(relocation.to()))));
+        return message.build();
+    }
+
+    private static Change move(Wire.Move move) {
+        requireAtMost(RELOCATIONS_MAX, move.getRelocationsCount());
+        List<Change.Relocation> relocations = move.getRelocationsList().stream()
+                .map(relocation -> new Change.Relocation(new EntryId(relocation.getEntry()), read(relocation.getTo())))
+                .toList();
+        if (relocations.stream().map(Change.Relocation::entry).distinct().count() < relocations.size()) {
+            throw new IllegalArgumentException("an entry moved twice");
+        }
+        return new Change.Move(relocations);
+    }
+
+    private static Change release(Wire.Release release) {
+        if (read(release.getRules(), CarriedContents.nothing()) instanceof Content.File rules) {
+            return new Change.Release(
+                    new EntryId(release.getEntry()), read(release.getBase()), read(release.getPlace()), rules);
+        }
+        throw new IllegalArgumentException("rules that are no file");
+    }
+
+    private static void requireMode(int mode, int format) {
+        if (new Attributes(mode, 0).directoryBits() != 0 && format < OWNER_NUMBERS) {
+            throw new IllegalArgumentException("not permission bits in format " + format);
+        }
+    }
+
+    private static Change setAttributes(Wire.SetAttributes set, int format) {
+        requireMode(set.getMode(), format);
+        return new Change.SetAttributes(
+                new EntryId(set.getEntry()),
+                set.hasMode() ? OptionalInt.of(set.getMode()) : OptionalInt.empty(),
+                set.hasMtimeNanos() ? OptionalLong.of(set.getMtimeNanos()) : OptionalLong.empty(),
+                set.hasOwner() ? Optional.of(set.getOwner()) : Optional.empty(),
+                set.hasGroup() ? Optional.of(set.getGroup()) : Optional.empty());
+    }
+}

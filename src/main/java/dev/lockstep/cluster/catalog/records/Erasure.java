@@ -1,0 +1,51 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import java.util.List;
+
+/// The permanent record of an erasure. It has no path. Copies of undone files are stored by their paths, so a member
+/// that was away finds them by the digests of these.
+///
+/// @param person      who ordered it; empty if unknown
+/// @param pathDigests the [#digest] of the erased path, and of the former paths of its undone versions
+/// @param untilMillis copies of undone files that were made after this time stay
+public record Erasure(HistoryRecord.Signature by, String person, List<Digest> pathDigests, long untilMillis) {
+    public Erasure {
+        pathDigests = List.copyOf(pathDigests);
+    }
+
+    public static Digest digest(RelativePath path) {
+        return Digest.of(path.toBytes());
+    }
+
+    public static Erasure decode(Bytes stored) {
+        return RecordCodec.stored("erasure", Wire.Erasure.parser(), stored, Erasure::of);
+    }
+
+    static Erasure of(Wire.Erasure message) {
+        return new Erasure(
+                new HistoryRecord.Signature(new NodeId(message.getNode()), message.getClockMillis()),
+                message.getPerson(),
+                message.getPathDigestsList().stream()
+                        .map(bytes -> new Digest(Messages.copy(bytes)))
+                        .toList(),
+                message.getUntilMillis());
+    }
+
+    public Wire.Erasure message() {
+        return Wire.Erasure.newBuilder()
+                .setNode(by.node().value())
+                .setClockMillis(by.clockMillis())
+                .setPerson(person)
+                .addAllPathDigests(pathDigests.stream()
+                        .map(digest -> Messages.share(digest.bytes()))
+                        .toList())
+                .setUntilMillis(untilMillis)
+                .build();
+    }
+}

@@ -1,0 +1,31 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+
+/// Selects the old versions that an erasure removes.
+///
+/// @param plannedIndex the path means the files that were at or below it up to this log index
+/// @param untilIndex   only versions that were superseded up to this log index; at most `plannedIndex`
+public record ErasureTarget(RelativePath path, long plannedIndex, long untilIndex) {
+    public ErasureTarget {
+        if (untilIndex < 0 || untilIndex > plannedIndex) {
+            throw new IllegalArgumentException(
+                    "an erasure up to " + untilIndex + " cannot be planned at " + plannedIndex);
+        }
+    }
+
+    static ErasureTarget of(Wire.ErasureTarget message) {
+        return new ErasureTarget(
+                RelativePath.of(Messages.copy(message.getPath())), message.getPlannedIndex(), message.getUntilIndex());
+    }
+
+    Wire.ErasureTarget message() {
+        return Wire.ErasureTarget.newBuilder()
+                .setPath(Messages.share(path.toBytes()))
+                .setPlannedIndex(plannedIndex)
+                .setUntilIndex(untilIndex)
+                .build();
+    }
+}

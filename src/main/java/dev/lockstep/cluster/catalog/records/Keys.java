@@ -1,0 +1,315 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.StoreId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/// The keys of the catalog's records. The first byte is the kind.
+public final class Keys {
+    public static final Bytes SUMMARY = Bytes.utf8("a");
+    public static final byte CHILD = 'c';
+    public static final byte ENTRY = 'e';
+    /// The highest format among the applied commands.
+    public static final Bytes FORMAT = Bytes.utf8("f");
+    public static final byte INVITATION = 'i';
+    /// Admitted stores, by node.
+    static final byte ADMITTED = 'j';
+    /// Lines of the `Journal`.
+    public static final byte JOURNAL = 'n';
+    static final byte OPERATIONS = 'o';
+    static final byte LOST_STORE = 'p';
+    /// The current [VoterRemoval].
+    static final Bytes REMOVAL = Bytes.utf8("m");
+    /// Present if the cluster replicates owners by number.
+    public static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
+
+    static final byte ANSWER = 'w';
+    public static final byte CONFLICT_COPY = 'x';
+    /// Deleted entries by their last path.
+    public static final byte DELETED = 'd';
+    /// Superseded records by entry.
+    public static final byte HISTORY = 'h';
+    /// The history data of each entry's current revision.
+    public static final byte LATEST = 'l';
+    /// Released entries, until history forgets them.
+    static final byte RELEASED = 'r';
+    /// Superseded records in the order in which they were superseded.
+    public static final byte SUPERSEDED = 't';
+
+    /// Dropped and undone versions by their path.
+    public static final byte LOSER = 'u';
+
+    /// The [PeakSizes].
+    public static final Bytes PEAKS = Bytes.utf8("g");
+
+    /// The `ThinnedHistory`.
+    public static final Bytes THINNED = Bytes.utf8("k");
+
+    /// The [ErasureProgress].
+    public static final Bytes ERASURE_PROGRESS = Bytes.utf8("q");
+
+    /// Each [Erasure], by the log index of its order.
+    public static final byte ERASURE = 'y';
+
+    private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
+
+    private Keys() {}
+
+    public static Bytes entry(EntryId id) {
+        return ofId(ENTRY, id);
+    }
+
+    public static Bytes conflictCopy(EntryId id) {
+        return ofId(CONFLICT_COPY, id);
+    }
+
+    public static Bytes child(CatalogName catalogName) {
+        Bytes name = catalogName.name().bytes();
+        return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES + name.size())
+                .put(CHILD)
+                .putLong(catalogName.parent().value())
+                .put(name.unsafeArray())
+                .array());
+    }
+
+    public static CatalogName catalogName(Bytes childKey) {
+        long parent = childKey.buffer().getLong(1);
+        return new CatalogName(new EntryId(parent), new Name(childKey.slice(1 + Long.BYTES, childKey.size())));
+    }
+
+    /// The start of the range of a directory's children.
+    public static Bytes firstChild(EntryId parent) {
+        return ofId(CHILD, parent);
+    }
+
+    /// The end of that range, exclusive.
+    public static Bytes afterChildren(EntryId parent) {
+        return ofId(CHILD, new EntryId(parent.value() + 1));
+    }
+
+    /// The start of the range of a directory's children whose names begin with the same bytes.
+    public static Bytes firstChild(EntryId parent, Bytes beginning) {
+        Bytes directory = firstChild(parent);
+        return Bytes.wrap(ByteBuffer.allocate(directory.size() + beginning.size())
+                .put(directory.unsafeArray())
+                .put(beginning.unsafeArray())
+                .array());
+    }
+
+    /// The end of that range, exclusive.
+    ///
+    /// @param beginning its last byte is not 0xff
+    public static Bytes afterChildren(EntryId parent, Bytes beginning) {
+        byte[] after = firstChild(parent, beginning).toArray();
+        after[after.length - 1]++;
+        return Bytes.wrap(after);
+    }
+
+    static Bytes operations(NodeId node) {
+        return ofNode(OPERATIONS, node, 0);
+    }
+
+    public static Bytes invitation(Digest secret) {
+        return Bytes.wrap(ByteBuffer.allocate(1 + secret.bytes().size())
+                .put(INVITATION)
+                .put(secret.bytes().unsafeArray())
+                .array());
+    }
+
+    public static Bytes admitted(NodeId node) {
+        return ofNode(ADMITTED, node, 0);
+    }
+
+    public static Bytes lostStore(NodeId node, StoreId store) {
+        byte[] digits = store.value().getBytes(StandardCharsets.US_ASCII);
+        byte[] key = ofNode(LOST_STORE, node, 1 + digits.length).unsafeArray();
+        System.arraycopy(digits, 0, key, key.length - digits.length, digits.length);
+        return Bytes.wrap(key);
+    }
+
+    public static StoreId lostStore(Bytes key) {
+        String text = new String(key.unsafeArray(), StandardCharsets.US_ASCII);
+        return new StoreId(text.substring(text.indexOf(0) + 1));
+    }
+
+    /// The start of the range of a node's lost stores. The zero byte after the name excludes nodes with longer
+    /// names.
+    public static Bytes firstLostStore(NodeId node) {
+        return ofNode(LOST_STORE, node, 1);
+    }
+
+    /// The end of that range, exclusive.
+    public static Bytes afterLostStores(NodeId node) {
+        byte[] key = ofNode(LOST_STORE, node, 1).unsafeArray();
+        key[key.length - 1] = 1;
+        return Bytes.wrap(key);
+    }
+
+    /// An answer replaces the one that is [Operations#WINDOW] sequence numbers older.
+    static Bytes answer(NodeId node, long sequence) {
+        byte[] key = ofNode(ANSWER, node, 2).unsafeArray();
+        key[key.length - 1] = (byte) (sequence % Operations.WINDOW);
+        return Bytes.wrap(key);
+    }
+
+    // --- history ---
+
+    public static Bytes released(EntryId id) {
+        return ofId(RELEASED, id);
+    }
+
+    public static Bytes latest(EntryId id) {
+        return ofId(LATEST, id);
+    }
+
+    public static Bytes history(EntryId id, Revision revision) {
+        ByteBuffer key = ByteBuffer.allocate(1 + Long.BYTES + REVISION_BYTES);
+        key.put(HISTORY).putLong(id.value());
+        return Bytes.wrap(put(key, revision).array());
+    }
+
+    public static Bytes firstHistory(EntryId id) {
+        return ofId(HISTORY, id);
+    }
+
+    public static Bytes afterHistory(EntryId id) {
+        return ofId(HISTORY, new EntryId(id.value() + 1));
+    }
+
+    /// For keys of [#history] and [#superseded], which end with the entry and the revision.
+    public static EntryId historyEntry(Bytes key) {
+        return new EntryId(key.buffer().getLong(key.size() - REVISION_BYTES - Long.BYTES));
+    }
+
+    public static Revision historyRevision(Bytes key) {
+        return revision(key, key.size() - REVISION_BYTES);
+    }
+
+    public static Bytes superseded(Revision by, EntryId id, Revision revision) {
+        ByteBuffer key = ByteBuffer.allocate(1 + REVISION_BYTES + Long.BYTES + REVISION_BYTES);
+        put(key.put(SUPERSEDED), by).putLong(id.value());
+        return Bytes.wrap(put(key, revision).array());
+    }
+
+    /// @param kind [#DELETED] or [#LOSER]
+    public static Bytes atPath(byte kind, RelativePath path, Revision at, EntryId id) {
+        Bytes first = firstAtPath(kind, path);
+        ByteBuffer key = ByteBuffer.allocate(first.size() + REVISION_BYTES + Long.BYTES);
+        put(key.put(first.unsafeArray()), at).putLong(id.value());
+        return Bytes.wrap(key.array());
+    }
+
+    /// The start of the range of [#atPath]. Names have no zero byte, so other paths are outside
+    /// the range.
+    public static Bytes firstAtPath(byte kind, RelativePath path) {
+        return ofPath(kind, path, (byte) 0);
+    }
+
+    public static Bytes afterAtPath(byte kind, RelativePath path) {
+        return ofPath(kind, path, (byte) 1);
+    }
+
+    /// The start of the range of entries deleted below a directory.
+    public static Bytes firstDeletedBelow(RelativePath directory) {
+        return directory.isRoot() ? first(DELETED) : ofPath(DELETED, directory, (byte) '/');
+    }
+
+    public static Bytes afterDeletedBelow(RelativePath directory) {
+        return directory.isRoot() ? after(DELETED) : ofPath(DELETED, directory, (byte) ('/' + 1));
+    }
+
+    private static Bytes ofPath(byte kind, RelativePath path, byte end) {
+        Bytes slashed = path.toBytes();
+        return Bytes.wrap(ByteBuffer.allocate(1 + slashed.size() + 1)
+                .put(kind)
+                .put(slashed.unsafeArray())
+                .put(end)
+                .array());
+    }
+
+    public static RelativePath deletedPath(Bytes key) {
+        return RelativePath.of(key.slice(1, key.size() - Long.BYTES - REVISION_BYTES - 1));
+    }
+
+    private static ByteBuffer put(ByteBuffer key, Revision revision) {
+        return key.putLong(revision.logIndex()).putInt(revision.position());
+    }
+
+    private static Revision revision(Bytes key, int at) {
+        return new Revision(key.buffer().getLong(at), key.buffer().getInt(at + Long.BYTES));
+    }
+
+    // --- journal ---
+
+    /// @param number of the line within its commit
+    public static Bytes journal(long logIndex, int number) {
+        return Bytes.wrap(put(ByteBuffer.allocate(1 + REVISION_BYTES).put(JOURNAL), new Revision(logIndex, number))
+                .array());
+    }
+
+    public static long journalIndex(Bytes key) {
+        return key.buffer().getLong(1);
+    }
+
+    /// The log index and the number of a line.
+    public static Revision journalPosition(Bytes key) {
+        return revision(key, 1);
+    }
+
+    public static Bytes erasure(long logIndex) {
+        return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES)
+                .put(ERASURE)
+                .putLong(logIndex)
+                .array());
+    }
+
+    public static long erasureIndex(Bytes key) {
+        return key.buffer().getLong(1);
+    }
+
+    // --- ranges and ids ---
+
+    /// The first possible key after another one.
+    public static Bytes successor(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.size() + 1));
+    }
+
+    public static Bytes first(byte kind) {
+        return Bytes.wrap(new byte[] {kind});
+    }
+
+    public static Bytes after(byte kind) {
+        return Bytes.wrap(new byte[] {(byte) (kind + 1)});
+    }
+
+    public static EntryId id(Bytes value) {
+        return new EntryId(value.buffer().getLong(value.size() - Long.BYTES));
+    }
+
+    public static Bytes value(EntryId id) {
+        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id.value()).array());
+    }
+
+    private static Bytes ofId(byte kind, EntryId id) {
+        return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES)
+                .put(kind)
+                .putLong(id.value())
+                .array());
+    }
+
+    private static Bytes ofNode(byte kind, NodeId node, int moreBytes) {
+        byte[] name = node.value().getBytes(StandardCharsets.US_ASCII);
+        return Bytes.wrap(ByteBuffer.allocate(1 + name.length + moreBytes)
+                .put(kind)
+                .put(name)
+                .array());
+    }
+}

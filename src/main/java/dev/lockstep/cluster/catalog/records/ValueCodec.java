@@ -1,0 +1,122 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+
+/// Encodes and decodes the values that commands and stored records have in common. Reading throws
+/// [IllegalArgumentException] for an invalid message.
+final class ValueCodec {
+    private static final int LINK_BYTES_MAX = 4095;
+
+    private ValueCodec() {}
+
+    static Wire.Revision write(Revision revision) {
+        return Wire.Revision.newBuilder()
+                .setLogIndex(revision.logIndex())
+                .setPosition(revision.position())
+                .build();
+    }
+
+    static Revision read(Wire.Revision revision) {
+        return new Revision(revision.getLogIndex(), revision.getPosition());
+    }
+
+    static Wire.Attributes write(Attributes attributes) {
+        return Wire.Attributes.newBuilder()
+                .setMode(attributes.mode())
+                .setMtimeNanos(attributes.mtimeNanos())
+                .setOwner(attributes.owner())
+                .setGroup(attributes.group())
+                .build();
+    }
+
+    static Attributes read(Wire.Attributes attributes) {
+        return new Attributes(
+                attributes.getMode(), attributes.getMtimeNanos(), attributes.getOwner(), attributes.getGroup());
+    }
+
+    /// @param carried the contents in the command; their files are written as numbers
+    static Wire.Content write(Content content, CarriedContents carried) {
+        Wire.Content.Builder message = Wire.Content.newBuilder();
+        switch (content) {
+            case Content.File file -> message.setFile(file(file, carried));
+            case Content.Directory() -> message.setDirectory(Messages.share(Bytes.EMPTY));
+            case Content.Symlink(Bytes target) -> message.setLinkTarget(Messages.share(target));
+        }
+        return message.build();
+    }
+
+    private static Wire.File file(Content.File file, CarriedContents carried) {
+        int number = carried.numberOf(file);
+        Wire.File.Builder message = Wire.File.newBuilder();
+        return number > 0
+                ? message.setNumber(number).build()
+                : message.setDigest(Messages.share(file.digest().bytes()))
+                        .setSizeBytes(file.sizeBytes())
+                        .build();
+    }
+
+    static Content read(Wire.Content content, CarriedContents carried) {
+        return switch (content.getKindCase()) {
+            case FILE -> file(content.getFile(), carried);
+            case DIRECTORY -> new Content.Directory();
+            case LINK_TARGET -> new Content.Symlink(linkTarget(Messages.copy(content.getLinkTarget())));
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a content of no kind");
+        };
+    }
+
+    private static Content.File file(Wire.File file, CarriedContents carried) {
+        return file.getNumber() != 0
+                ? carried.file(file.getNumber())
+                : carried.checked(new Content.File(new Digest(Messages.copy(file.getDigest())), file.getSizeBytes()));
+    }
+
+    private static Bytes linkTarget(Bytes target) {
+        if (target.size() == 0 || target.size() > LINK_BYTES_MAX) {
+            throw new IllegalArgumentException("a link of " + target.size() + " bytes");
+        }
+        for (int i = 0; i < target.size(); i++) {
+            if (target.at(i) == 0) {
+                throw new IllegalArgumentException("a link with a zero byte");
+            }
+        }
+        return target;
+    }
+
+    static Wire.Place write(EntryPath entryPath) {
+        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.ancestors().size() + 1);
+        Wire.Place.Builder message =
+                Wire.Place.newBuilder().setName(Messages.share(entryPath.name().bytes()));
+        for (EntryPath.Ancestor step : entryPath.ancestors()) {
+            message.addAncestors(Wire.Step.newBuilder()
+                    .setEntry(step.id().value())
+                    .setName(Messages.share(step.name().bytes()))
+                    .build());
+        }
+        return message.build();
+    }
+
+    static EntryPath read(Wire.Place entryPath) {
+        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.getAncestorsCount() + 1);
+        return new EntryPath(
+                entryPath.getAncestorsList().stream()
+                        .map(step -> new EntryPath.Ancestor(
+                                new EntryId(step.getEntry()), new Name(Messages.copy(step.getName()))))
+                        .toList(),
+                new Name(Messages.copy(entryPath.getName())));
+    }
+
+    static void requireAtMost(int max, int count) {
+        if (count > max) {
+            throw new IllegalArgumentException("more than " + max + ": " + count);
+        }
+    }
+}

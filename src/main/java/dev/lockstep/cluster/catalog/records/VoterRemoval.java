@@ -1,0 +1,73 @@
+package dev.lockstep.cluster.catalog.records;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
+import java.util.Optional;
+
+/// The removal of a voter. The catalog holds the one that is under way, or else the last one. Each step is a
+/// compare-and-set on that record, so of several removals that are ordered at once, only one proceeds at a time.
+///
+/// @param by the node that carries it out
+/// @param successor the store with which the node returns, if it renews its key
+public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, Optional<StoreId> successor) {
+    public enum Stage {
+        /// The servers that stay are counting and copying contents.
+        PREPARING,
+        /// The store is barred permanently, as by [Command.PermitReplacement].
+        DECIDED,
+        GIVEN_UP
+    }
+
+    /// @param logIndex of the command that has written it
+    public record Recorded(VoterRemoval removal, long logIndex) {}
+
+    public VoterRemoval at(Stage next) {
+        return new VoterRemoval(next, node, store, by, successor);
+    }
+
+    public static Optional<Recorded> current(OrderedStore.Records records) {
+        return Optional.ofNullable(records.get(Keys.REMOVAL))
+                .map(stored -> RecordCodec.stored(
+                        "removal", Wire.Removal.parser(), stored, one -> new Recorded(of(one), one.getLogIndex())));
+    }
+
+    /// @return no writes if another step came first
+    public static OrderedStore.Batch apply(OrderedStore.Records records, Command.StepRemoval step, long logIndex) {
+        OrderedStore.Batch batch = new OrderedStore.Batch();
+        VoterRemoval next = step.removal();
+        if (current(records).map(Recorded::logIndex).orElse(0L) == step.after()) {
+            batch.put(
+                    Keys.REMOVAL,
+                    Messages.encode(next.message().setLogIndex(logIndex).build()));
+            if (next.stage() == Stage.DECIDED) {
+                batch.put(Keys.lostStore(next.node(), next.store()), Bytes.EMPTY);
+            }
+        }
+        return batch;
+    }
+
+    Wire.Removal.Builder message() {
+        return Wire.Removal.newBuilder()
+                .setStage(Wire.Removal.Stage.valueOf(stage.name()))
+                .setNode(node.value())
+                .setStore(store.value())
+                .setBy(by.value())
+                .setSuccessor(successor.map(StoreId::value).orElse(""));
+    }
+
+    /// @throws IllegalArgumentException if the message is malformed
+    static VoterRemoval of(Wire.Removal message) {
+        return new VoterRemoval(
+                Stage.valueOf(message.getStage().name()),
+                new NodeId(message.getNode()),
+                new StoreId(message.getStore()),
+                new NodeId(message.getBy()),
+                Optional.of(message.getSuccessor())
+                        .filter(text -> !text.isEmpty())
+                        .map(StoreId::new));
+    }
+}

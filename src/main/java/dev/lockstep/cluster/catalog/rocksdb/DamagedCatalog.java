@@ -1,0 +1,28 @@
+package dev.lockstep.cluster.catalog.rocksdb;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/// The catalog's files are missing or damaged.
+public final class DamagedCatalog extends IOException {
+    private static final long serialVersionUID = 1;
+
+    DamagedCatalog(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /// Whether opening failed because of the files, and not because of a temporary error.
+    static boolean isDamage(RocksDBException failed) {
+        Status status = failed.getStatus();
+        if (status == null) {
+            return false;
+        }
+        return switch (status.getCode()) {
+            case Corruption, NotFound, InvalidArgument, NotSupported -> true;
+            case IOError -> String.valueOf(failed.getMessage()).contains("No such file");
+            default -> false;
+        };
+    }
+}

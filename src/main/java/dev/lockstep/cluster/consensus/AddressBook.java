@@ -1,0 +1,49 @@
+package dev.lockstep.cluster.consensus;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.StoreId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// The current addresses of members that have a key. The member list keeps the address with which a member
+/// joined; an address that changed later is only in this book. Thread-safe.
+public final class AddressBook {
+    private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
+    private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /// @param since chosen by the member; rises with each of its addresses
+    public record Line(Address address, long since) {}
+
+    public Optional<Address> address(StoreId member) {
+        return Optional.ofNullable(lines.get(member)).map(Line::address);
+    }
+
+    public Map<StoreId, Line> lines() {
+        return Map.copyOf(lines);
+    }
+
+    /// Stores the line unless a newer one is known.
+    ///
+    /// @return whether the book has changed
+    public boolean put(StoreId member, Line line) {
+        Line before = lines.get(member);
+        Line now = lines.merge(member, line, (old, given) -> given.since() >= old.since() ? given : old);
+        boolean isChanged = !now.equals(before);
+        if (isChanged) {
+            listeners.forEach(Runnable::run);
+        }
+        return isChanged;
+    }
+
+    /// @param changed called after each change, on the thread that made it; must not block
+    public void listen(Runnable changed) {
+        listeners.add(changed);
+    }
+
+    public void forget(Runnable changed) {
+        listeners.remove(changed);
+    }
+}

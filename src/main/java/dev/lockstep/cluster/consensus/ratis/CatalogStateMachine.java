@@ -1,0 +1,351 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.consensus.Commit;
+import dev.lockstep.cluster.consensus.ReplicatedState;
+import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
+import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotLoading;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotPace;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotWriter;
+import dev.lockstep.cluster.consensus.ratis.storage.LogFrame;
+import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
+import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies the log to a [ReplicatedState], one entry at a time and in order. A failure stops the node; no entry
+/// is skipped.
+final class CatalogStateMachine extends BaseStateMachine {
+    private static final Logger log = LoggerFactory.getLogger(CatalogStateMachine.class);
+
+    private final ReplicatedState state;
+    private final SimpleStateMachineStorage storage = new SnapshotStorage();
+    private final SnapshotWriter snapshots;
+    private final SnapshotPace pace;
+    private final Compaction compaction;
+    private volatile @Nullable ReplayedSegments replayed;
+    private final MembersFile members;
+    private final SnapshotLoading loading = new SnapshotLoading();
+    private volatile @Nullable Supplier<IOException> whyStopped;
+    private volatile boolean isStopping;
+    private volatile Runnable onNewLeader = () -> {};
+    private boolean isOneTooMany;
+    private @Nullable SingleFileSnapshotInfo newest;
+
+    /// Caches the latest snapshot. Ratis asks for it with each message as long as there is none, and cleans up
+    /// after each entry; its own class would list the directory each time.
+    private final class SnapshotStorage extends SimpleStateMachineStorage {
+        private volatile @Nullable SingleFileSnapshotInfo latest;
+
+        @Override
+        public void init(RaftStorage raftStorage) throws IOException {
+            super.init(raftStorage);
+            loadLatestSnapshot();
+        }
+
+        @Override
+        public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+            return latest;
+        }
+
+        /// Ratis also calls this for each snapshot that it loads, never on two threads at once.
+        @Override
+        public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(@Nullable SingleFileSnapshotInfo info) {
+            SingleFileSnapshotInfo updated = super.updateLatestSnapshot(info);
+            latest = updated;
+            return updated;
+        }
+
+        @Override
+        public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+            if (isOneTooMany) {
+                isOneTooMany = false;
+                super.cleanupOldSnapshots(policy);
+            }
+        }
+    }
+
+    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotPace pace, Compaction compaction) {
+        this.pace = pace;
+        this.compaction = compaction;
+        this.state = state;
+        this.members = members;
+        this.snapshots = new SnapshotWriter(state, storage);
+    }
+
+    boolean isReadable(Bytes command) {
+        return state.isReadable(command);
+    }
+
+    /// The index of the latest snapshot; negative without one. Any thread.
+    long snapshotIndex() {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
+    }
+
+    /// See [SnapshotPace#requestIfCheaper]. The snapshot is begun after the next entry. Any thread.
+    boolean requestSnapshotIfCheaper() {
+        return pace.requestIfCheaper(state.estimatedSnapshotBytes());
+    }
+
+    /// Has a snapshot begun once the log index is applied, unless one is being written. Any thread.
+    ///
+    /// @return whether nothing happens before the next entry
+    boolean demandSnapshot(long logIndex) {
+        if (snapshots.isWriting()) {
+            return false;
+        }
+        pace.demand(logIndex);
+        return true;
+    }
+
+    /// From now on the node fails if the log stops. Before that, the caller that starts the log handles it.
+    ///
+    /// @param cause supplies the reason
+    void started(Supplier<IOException> cause) {
+        whyStopped = cause;
+    }
+
+    /// @param action must return at once: Ratis holds its lock meanwhile
+    void onNewLeader(Runnable action) {
+        onNewLeader = action;
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
+        onNewLeader.run();
+    }
+
+    /// From now on the log may stop without a failure.
+    void stopping() {
+        isStopping = true;
+        loading.close();
+    }
+
+    /// Sets the segments to drop from memory once they are applied. Replaying may begin before this call.
+    void replays(ReplayedSegments segments) {
+        replayed = segments;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
+        super.initialize(server, group, raftStorage);
+        getLifeCycle().startAndTransition(() -> {
+            storage.init(raftStorage);
+            ReceivedParts.removeAllBut(raftStorage, "");
+            snapshots.removeUnfinished(
+                    raftStorage.getStorageDir().getStateMachineDir().toPath());
+            load(storage.getLatestSnapshot());
+        });
+    }
+
+    @Override
+    public void pause() {
+        loading.announce();
+        if (getLifeCycleState() == LifeCycle.State.RUNNING) {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        loading.begin();
+        try {
+            load(storage.loadLatestSnapshot());
+        } catch (IOException | RuntimeException | Error failed) {
+            loading.close();
+            state.failed(failed);
+            throw failed;
+        }
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+        loading.end();
+    }
+
+    @Override
+    public TermIndex getLastAppliedTermIndex() {
+        loading.goesOn();
+        return super.getLastAppliedTermIndex();
+    }
+
+    private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
+        if (snapshot == null) {
+            return;
+        }
+        if (snapshot.getIndex() > state.appliedIndex()) {
+            var digest = snapshot.getFile().getFileDigest();
+            if (digest != null) {
+                MD5FileUtil.verifySavedMD5(snapshot.getFile().getPath().toFile(), digest);
+            }
+            new DurableFiles().sync(snapshot.getFile().getPath());
+            FailPoint.INSTALL_VERIFIED.reach();
+            state.install(snapshot.getFile().getPath(), snapshot.getIndex());
+            FailPoint.INSTALL_DONE.reach();
+            log.atInfo().addKeyValue("logIndex", snapshot.getIndex()).log("snapshot installed");
+        }
+        newest = snapshot;
+        pace.begun(snapshot.getIndex());
+        pace.finished();
+        compaction.loaded();
+        setLastAppliedTermIndex(snapshot.getTermIndex());
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        loading.goesOn();
+        LogEntryProto entry = java.util.Objects.requireNonNull(transaction.getLogEntry());
+        orFail(() -> {
+            Bytes command = LogFrame.command(entry.getStateMachineLogEntry().getLogData());
+            if (command == null) {
+                state.advance(entry.getIndex());
+            } else {
+                state.apply(new Commit(entry.getIndex(), entry.getTerm(), command));
+            }
+        });
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        int sizeBytes = entry.getStateMachineLogEntry().getLogData().size();
+        pace.applied(sizeBytes);
+        compaction.applied(entry.getIndex(), sizeBytes);
+        ReplayedSegments segments = replayed;
+        if (segments != null) {
+            segments.applied(entry.getIndex(), sizeBytes);
+        }
+        return CompletableFuture.completedFuture(answer(entry.getIndex()));
+    }
+
+    /// Skipping the entry would fork the cluster.
+    private void orFail(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error defect) {
+            state.failed(defect);
+            throw defect;
+        }
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        loading.goesOn();
+        orFail(() -> state.advance(index));
+        super.notifyTermIndexUpdated(term, index);
+    }
+
+    /// Called by two threads at once if a snapshot from the leader is followed by a change of members.
+    @Override
+    public synchronized void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        try {
+            members.keep(index, configuration);
+        } catch (IOException refused) {
+            state.failed(refused);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        // Calls `super`, which does not count as progress for `loading`: the updater answers reads that waited
+        // for a snapshot before it has marked the snapshot as loaded.
+        return CompletableFuture.completedFuture(
+                answer(super.getLastAppliedTermIndex().getIndex()));
+    }
+
+    private static Message answer(long logIndex) {
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(
+                java.nio.ByteBuffer.allocate(Long.BYTES).putLong(0, logIndex).array()));
+    }
+
+    /// Called after each entry. Starts a snapshot when one is due.
+    ///
+    /// @return the index up to which Ratis compacts the log, see [Compaction]; negative for none
+    @Override
+    public long takeSnapshot() {
+        TermIndex applied = getLastAppliedTermIndex();
+        SingleFileSnapshotInfo finished = snapshots.takeFinished();
+        if (finished == null) {
+            if (pace.isDue(applied.getIndex(), newest)) {
+                orFail(() -> begin(applied));
+            }
+            return compaction.take();
+        }
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest != null && finished.getIndex() < latest.getIndex()) {
+            // A newer snapshot has come from the leader. Ratis closes the log if the snapshot index decreases.
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        storage.updateLatestSnapshot(finished);
+        isOneTooMany = true;
+        long before = newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex();
+        newest = finished;
+        pace.finished();
+        compaction.finished(before, finished.getFile().getFileSize());
+        return compaction.take();
+    }
+
+    private void begin(TermIndex applied) {
+        if (snapshots.begin(applied)) {
+            pace.begun(applied.getIndex());
+            compaction.begun(applied.getIndex());
+        }
+    }
+
+    @Override
+    public SimpleStateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
+        state.failed(cause);
+    }
+
+    @Override
+    public void notifyServerShutdown(org.apache.ratis.proto.RaftProtos.RoleInfoProto roleInfo, boolean allServer) {
+        failUnlessStopping();
+    }
+
+    void failed(Throwable cause) {
+        state.failed(cause);
+    }
+
+    private void failUnlessStopping() {
+        Supplier<IOException> cause = whyStopped;
+        if (cause != null && !isStopping) {
+            state.failed(cause.get());
+        }
+    }
+
+    /// Ratis also calls this after an unexpected error, which it reports in no other way.
+    @Override
+    public void close() {
+        failUnlessStopping();
+        loading.close();
+        snapshots.close();
+    }
+}

@@ -1,0 +1,261 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.MemberCodec;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
+import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
+import dev.lockstep.cluster.consensus.ratis.storage.VoteFile;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Recognizes a store that was put back to an older state, by the image of a virtual machine or by a backup. The store
+/// gets the entries again that it had confirmed; until then it does not lead, and votes with care.
+///
+/// *Recognizing.* The leader knows which entries are on each disk. All members store that ([LogEnds]), so the store can
+/// ask any of them. A store writes a term to its disk before it confirms entries in it, and within a term its log only
+/// grows. So it was put back if a member knows of a later index in the same term or a newer one. The store asks all
+/// members when it starts, and each second until it has a leader.
+///
+/// *Nothing is lost.* A committed entry is on a majority of the disks. If one of them is put back, the entry is in
+/// the log of another one. The store votes only for candidates whose log reaches as far as those of the members that
+/// answered ([LostEntries]). It cannot learn of entries that only unreachable members have: that takes two failures
+/// at once.
+///
+/// *Nobody waits forever.* The store waits for entries that a member had in its log when it answered. That member can
+/// be elected: with two servers it needs this vote and gets it. If it is gone before it was, the store waits for ten
+/// minutes. After a power loss of all members none of them waits: each disk has all entries that it confirmed.
+///
+/// Thread-safe.
+final class ConfirmedEntries {
+    static final String LOG_END = PeerPort.LOG_CALLS + "end";
+    static final String LOG_ENDS = PeerPort.LOG_CALLS + "ends";
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(ConfirmedEntries.class);
+
+    private final Member self;
+    private final PeerPort port;
+    private final EntrySenders senders;
+    private final LogEnds ends;
+    private final LostEntries lost;
+    private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - TIMEOUT.toNanos());
+    private volatile boolean hasHeardLeader;
+    private volatile long durableTerm = -1;
+
+    /// The end of this store's log.
+    ///
+    /// @param term         the newest that the store knows
+    /// @param lastIndex    of the log and its snapshots
+    /// @param appliedIndex of the state; everything up to it is committed
+    record End(long term, long lastIndex, long appliedIndex) {
+        static End of(RaftServer.Division division) {
+            RaftLog log = division.getRaftLog();
+            // The index first: whoever takes entries away has raised the term before.
+            long lastIndex = Math.max(log.getNextIndex() - 1, log.getLastCommittedIndex());
+            DivisionInfo info = division.getInfo();
+            return new End(info.getCurrentTerm(), lastIndex, info.getLastAppliedIndex());
+        }
+    }
+
+    ConfirmedEntries(Member self, PeerPort port, EntrySenders senders, LogEnds ends, LostEntries lost) {
+        this.self = self;
+        this.port = port;
+        this.senders = senders;
+        this.ends = ends;
+        this.lost = lost;
+    }
+
+    // --- the store that may have been put back ---
+
+    /// Asks all other members. Returns after [#TIMEOUT] if one is silent, and after twice that if entries are missing.
+    ///
+    /// @param own read after each answer: meanwhile a leader may have sent the missing entries
+    /// @return whether the store has confirmed entries that its log lacks
+    CompletableFuture<Boolean> isLogOlder(List<Member> members, Supplier<End> own) {
+        List<CompletableFuture<Boolean>> answers = members.stream()
+                .filter(member -> !member.store().equals(self.store()))
+                .map(member -> isLogOlder(member, own))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> answers.stream().anyMatch(CompletableFuture::join));
+    }
+
+    private CompletableFuture<Boolean> isLogOlder(Member member, Supplier<End> own) {
+        return call(member, new End(own.get().term(), Long.MAX_VALUE, -1))
+                .thenCompose(answer -> {
+                    End end = own.get();
+                    long index = answer.getLong();
+                    // The first release answers with the index alone.
+                    boolean isFirstRelease = !answer.hasRemaining();
+                    TermIndex confirmed = TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), index);
+                    if (confirmed.compareTo(TermIndex.valueOf(end.term(), end.lastIndex())) <= 0) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    long neededIndex = isFirstRelease ? index : answer.getLong();
+                    lost.add(TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), neededIndex));
+                    return call(member, end).handle((_, _) -> true);
+                })
+                .exceptionally(_ -> false);
+    }
+
+    private CompletableFuture<ByteBuffer> call(Member member, End end) {
+        Bytes question = Messages.encode(Wire.LogEnd.newBuilder()
+                .setMember(MemberCodec.encode(self))
+                .setLastIndex(end.lastIndex())
+                .setAppliedIndex(end.appliedIndex())
+                .setTerm(end.term())
+                .build());
+        return port.call(Target.of(member), LOG_END, question, TIMEOUT).thenApply(Bytes::buffer);
+    }
+
+    /// Called when this log lacks the entry that precedes those of the request. A new leader also sends such requests,
+    /// until it has found the end of the log.
+    void refused(AppendEntriesRequestProto request, RaftServer.Division division) {
+        RaftPeer leader = division.getRaftConf()
+                .getPeer(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+        long now = System.nanoTime();
+        long before = askedNanos.get();
+        if (leader != null
+                && request.getPreviousLog().getIndex() > End.of(division).lastIndex()
+                && now - before > TIMEOUT.toNanos()
+                && askedNanos.compareAndSet(before, now)) {
+            ask(List.of(port.whereNow(leader)), division);
+        }
+    }
+
+    private void ask(List<Member> members, RaftServer.Division division) {
+        var _ = isLogOlder(members, () -> End.of(division)).thenAccept(_ -> lost.holdBack(division));
+    }
+
+    /// Refuses a candidate that may lack entries which this store has confirmed and lost.
+    ///
+    /// @throws IOException if the candidate is refused
+    void requireWhole(RequestVoteRequestProto candidate, RaftServer.Division division) throws IOException {
+        lost.requireIn(TermIndex.valueOf(candidate.getCandidateLastEntry()), division);
+    }
+
+    /// Called before this store confirms entries of a term.
+    void makeTermDurable(long term, RaftServer.Division division) throws IOException {
+        if (term > durableTerm) {
+            VoteFile.sync(division);
+            durableTerm = term;
+        }
+    }
+
+    // --- the members that remember ---
+
+    /// Called each second.
+    void remember(RaftServer.Division division) {
+        lost.settle(division);
+        DivisionInfo info = division.getInfo();
+        List<Member> voters = division.getRaftConf().getAllPeers().stream()
+                .map(port::whereNow)
+                .toList();
+        hasHeardLeader |= info.getLeaderId() != null;
+        if (!hasHeardLeader) {
+            ask(voters, division);
+        }
+        try {
+            learn(division);
+            if (ends.store() && info.isLeader()) {
+                Bytes told = ends.encode();
+                for (Member member : voters) {
+                    if (!member.store().equals(self.store())) {
+                        var _ = port.call(Target.of(member), LOG_ENDS, told, TIMEOUT);
+                    }
+                }
+            }
+        } catch (IOException failed) {
+            log.atDebug().addKeyValue("cause", failed.toString()).log("the ends of the members' logs are not stored");
+        }
+    }
+
+    private void learn(RaftServer.Division division) throws IOException {
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        long flushed = division.getRaftLog().getFlushIndex();
+        if (info.isLeader() && info.getCurrentTerm() == term) {
+            makeTermDurable(term, division);
+            ends.learn(division.getId(), TermIndex.valueOf(term, flushed));
+        }
+        senders.stream().forEach(sender -> ends.learn(sender.getFollowerId(), sender.confirmed()));
+        Set<RaftPeerId> members = Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> division.getRaftConf().getAllPeers(role).stream())
+                .map(RaftPeer::getId)
+                .collect(Collectors.toSet());
+        ends.keepOnly(members);
+    }
+
+    /// Called with the [LogEnds] of the leader.
+    Bytes told(Bytes request) {
+        ends.learn(request);
+        return Bytes.EMPTY;
+    }
+
+    /// Called with a question of another member, see [Wire.LogEnd]. The leader also corrects its record of the entries
+    /// that this follower has: Ratis never sends a confirmed one again.
+    Bytes answer(Bytes request, RaftServer.Division division) throws IOException {
+        Wire.LogEnd end = Messages.decode(Wire.LogEnd.parser(), request);
+        RaftPeerId asking = RaftMembers.peerId(MemberCodec.decode(end.getMember()));
+        DivisionInfo info = division.getInfo();
+        if (info.getCurrentRole() == RaftPeerRole.LISTENER || !(info.isLeader() || end.hasTerm())) {
+            throw new IOException("not the leader");
+        }
+        learn(division);
+        long sent = senders.running(asking)
+                .map(sender -> correct(sender.getFollower(), end))
+                .orElse(-1L);
+        if (!end.hasTerm()) {
+            return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0, sent).array());
+        }
+        TermIndex confirmed = ends.of(asking);
+        // Another member may not know the last entries that the asking one confirmed, but it has all that it needs.
+        TermIndex known = info.isLeader() ? division.getRaftLog().getTermIndex(confirmed.getIndex()) : null;
+        TermIndex needed = known == null ? LostEntries.lastEntry(division) : known;
+        return Bytes.wrap(ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(confirmed.getIndex())
+                .putLong(confirmed.getTerm())
+                .putLong(needed.getIndex())
+                .putLong(needed.getTerm())
+                .array());
+    }
+
+    /// @return the last log index that the follower had confirmed
+    private static long correct(FollowerInfo follower, Wire.LogEnd end) {
+        long confirmed = follower.getMatchIndex();
+        if (confirmed > end.getLastIndex()) {
+            log.atWarn()
+                    .addKeyValue("peer", end.getMember().getNode())
+                    .addKeyValue("lastIndex", end.getLastIndex())
+                    .addKeyValue("confirmedIndex", confirmed)
+                    .log("the store of a peer was restored to an older state; sending the missing entries");
+            follower.setSnapshotIndex(end.getAppliedIndex());
+        }
+        return confirmed;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/// The gRPC transport of Ratis, with [EntrySender] to send the leader's entries and [StoredEntries] to answer the
+/// leader. Ratis creates it by its class name.
+public final class GrpcWithOwnSenders implements RpcType {
+    private static final String CONFIRMED = "lockstep.confirmed.entries";
+    private static final String SENDERS = "lockstep.entry.senders";
+
+    static void hand(ConfirmedEntries confirmed, EntrySenders senders, Parameters parameters) {
+        parameters.put(CONFIRMED, confirmed, ConfirmedEntries.class);
+        parameters.put(SENDERS, senders, EntrySenders.class);
+    }
+
+    @Override
+    public String name() {
+        return GrpcWithOwnSenders.class.getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+        return new TellingFactory(
+                parameters,
+                parameters.getNonNull(CONFIRMED, ConfirmedEntries.class),
+                parameters.getNonNull(SENDERS, EntrySenders.class));
+    }
+
+    private static final class TellingFactory extends GrpcFactory {
+        private final ConfirmedEntries confirmed;
+        private final EntrySenders senders;
+        /// The leader state that last created an idle sender for a node.
+        private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
+
+        private TellingFactory(Parameters parameters, ConfirmedEntries confirmed, EntrySenders senders) {
+            super(parameters);
+            this.confirmed = confirmed;
+            this.senders = senders;
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return super.newRaftServerRpc(StoredEntries.confirmedBy(server, confirmed));
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+            if (IdleSender.isOneOfTwo(server, follower) && !leader.equals(idle.put(follower.getId(), leader))) {
+                return new IdleSender(server, leader, follower);
+            }
+            EntrySender sender = new EntrySender(server, leader, follower, senders.lineTo(follower.getId()));
+            senders.add(sender);
+            return sender;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import java.util.Comparator;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+
+/// Replaces the first of the two senders that a new leader creates for a learner that is becoming a voter.
+///
+/// Ratis 3.3.0 creates one because the node votes and one because it learns. It refuses two senders for the same
+/// node, and then neither leads nor steps down: the cluster would never have a leader again.
+final class IdleSender extends LogAppenderBase {
+    private final RaftPeerId ownId;
+
+    IdleSender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+        this.ownId = RaftPeerId.valueOf(follower.getId() + "-as-voter");
+    }
+
+    /// Whether Ratis is creating two senders for this follower. A leader that is ready creates only one.
+    static boolean isOneOfTwo(RaftServer.Division server, FollowerInfo follower) {
+        return !server.getInfo().isLeaderReady()
+                && isListed(server.getRaftConf(), RaftPeerRole.FOLLOWER, follower)
+                && isListed(server.getRaftConf(), RaftPeerRole.LISTENER, follower);
+    }
+
+    private static boolean isListed(RaftConfiguration members, RaftPeerRole role, FollowerInfo follower) {
+        return members.getAllPeers(role).stream().anyMatch(peer -> peer.getId().equals(follower.getId()));
+    }
+
+    @Override
+    public RaftPeerId getFollowerId() {
+        return ownId;
+    }
+
+    @Override
+    public long getCallId() {
+        return 0;
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return Comparator.naturalOrder();
+    }
+
+    @Override
+    public void run() {
+        // The second sender sends the entries.
+    }
+}

@@ -1,0 +1,93 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+
+/// Removes the beginning of the log from the disk on request, for an erasure. Ratis only removes whole segments that
+/// are closed and covered by a snapshot, so this takes three steps: close the segment, take a snapshot after it,
+/// purge.
+///
+/// Ratis has no public method to close a segment, so reflection finds the internal ones, as in [ReplayedSegments]. For
+/// one thread.
+///
+/// @param appendNothing has the leader append an empty entry: snapshots are only begun and finished after an entry
+record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, Runnable appendNothing) {
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
+    private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)(?:\\.md5)?");
+
+    /// See [dev.lockstep.cluster.consensus.Consensus#discardUpTo]. The files alone say which step is next, also after a
+    /// kill.
+    boolean step(long logIndex) throws IOException {
+        RaftStorageDirectory home = division.getRaftStorage().getStorageDir();
+        List<Matcher> segments = named(home.getCurrentDir().toPath(), SEGMENT, logIndex);
+        if (segments.stream().anyMatch(segment -> segment.group(2) == null)) {
+            closeOpenSegment(logIndex);
+            return false;
+        }
+        // The snapshot includes one entry after the segments, so the log never becomes empty.
+        long wantedIndex = segments.stream()
+                .mapToLong(segment -> Long.parseLong(segment.group(2)) + 1)
+                .max()
+                .orElse(logIndex);
+        if (machine.snapshotIndex() < wantedIndex) {
+            if (machine.demandSnapshot(wantedIndex)) {
+                appendNothing.run();
+            }
+            return false;
+        }
+        FailPoint.ERASING_SNAPSHOT.reach();
+        if (!segments.isEmpty()) {
+            var _ = division.getRaftLog().purge(machine.snapshotIndex());
+            return false;
+        }
+        Path snapshots = home.getStateMachineDir().toPath();
+        for (Matcher older : named(snapshots, SNAPSHOT, logIndex - 1)) {
+            Files.deleteIfExists(snapshots.resolve(older.group()));
+        }
+        return true;
+    }
+
+    /// The names in a directory whose first number is at most `logIndex`.
+    private static List<Matcher> named(Path directory, Pattern name, long logIndex) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> name.matcher(file.getFileName().toString()))
+                    .filter(found -> found.matches() && Long.parseLong(found.group(1)) <= logIndex)
+                    .toList();
+        }
+    }
+
+    /// As Ratis does when it installs a snapshot. It opens the next segment with the next entry.
+    private void closeOpenSegment(long logIndex) {
+        RaftLogBase log = (RaftLogBase) division.getRaftLog();
+        try (var _ = log.writeLock()) {
+            Object cache =
+                    ReplayedSegments.method(log.getClass(), "getRaftLogCache").invoke(log);
+            Object open =
+                    ReplayedSegments.method(cache.getClass(), "getOpenSegment").invoke(cache);
+            if (open != null
+                    && (long) ReplayedSegments.method(open.getClass(), "getStartIndex")
+                                    .invoke(open)
+                            <= logIndex
+                    && (boolean) ReplayedSegments.method(open.getClass(), "hasEntries")
+                            .invoke(open)) {
+                Object worker = RestingThreads.field(log, "fileLogWorker").get(log);
+                ReplayedSegments.method(worker.getClass(), "closeLogSegment", open.getClass())
+                        .invoke(worker, open);
+                ReplayedSegments.method(cache.getClass(), "rollOpenSegment", boolean.class)
+                        .invoke(cache, false);
+            }
+        } catch (ReflectiveOperationException another) {
+            throw new IllegalStateException("another version of Ratis than this was written for", another);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static dev.lockstep.cluster.consensus.ratis.RatisConsensus.checked;
+import static dev.lockstep.cluster.consensus.ratis.RatisConsensus.failed;
+
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the members or the leader, on the leader. Thread-safe.
+///
+/// @param writeNothing appends an empty entry to the log
+record MemberChanges(
+        RaftServer server,
+        RaftServer.Division division,
+        EntrySenders senders,
+        ScheduledExecutorService timer,
+        ClientId client,
+        AtomicLong calls,
+        Runnable writeNothing) {
+    private static final long FEED_MILLIS = 100;
+    private static final long SILENT_MILLIS = 5_000;
+    private static final long LOST_MILLIS = 30_000;
+
+    CompletableFuture<Long> change(MemberChange change) {
+        RaftConfiguration now = division.getRaftConf();
+        Collection<RaftPeer> voters = now.getCurrentPeers();
+        Collection<RaftPeer> learners = now.getCurrentPeers(RaftPeerRole.LISTENER);
+        if (change.standing() != Standing.GONE && RaftMembers.isNameTaken(change.member(), voters, learners)) {
+            return failed("the cluster has a node " + change.member().node() + " with another store");
+        }
+        Optional<String> obstacle = change.obstacle(
+                voters.stream().map(RaftMembers::member).toList(),
+                voters.stream()
+                        .filter(peer -> !RaftMembers.isWitness(peer))
+                        .map(RaftMembers::member)
+                        .toList());
+        if (obstacle.isPresent()) {
+            return failed(obstacle.get());
+        }
+        boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
+        if (isVoter
+                && (change.standing() == Standing.LEARNER || change.standing().isReader())) {
+            // Ratis leaves such a node in the role of a follower, and closes its log at its next election.
+            return CompletableFuture.completedFuture(now.getLogEntryIndex());
+        }
+        SetConfigurationRequest request = new SetConfigurationRequest(
+                client,
+                server.getId(),
+                division.getGroup().getGroupId(),
+                calls.incrementAndGet(),
+                SetConfigurationRequest.Arguments.newBuilder()
+                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                        .setServersInCurrentConf(List.copyOf(voters))
+                        .setListenersInCurrentConf(List.copyOf(learners))
+                        .setServersInNewConf(RaftMembers.voters(voters, change))
+                        .setListenersInNewConf(RaftMembers.learners(learners, change))
+                        .build());
+        senders.keepMembers(division);
+        CompletableFuture<Long> changed;
+        try {
+            changed = server.setConfigurationAsync(request)
+                    .thenApply(reply -> checked(reply).getLogIndex());
+        } catch (IOException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+        ScheduledFuture<?> feeding =
+                timer.scheduleAtFixedRate(() -> feed(change, changed), FEED_MILLIS, FEED_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = changed.thenRunAsync(() -> requireSender(RaftMembers.peerId(change.member())), timer);
+        return changed.whenComplete((index, failure) -> feeding.cancel(false));
+    }
+
+    /// Ratis may also take a newcomer whose sender has failed for one that has caught up. Only the next leader sends to
+    /// it.
+    private void requireSender(RaftPeerId member) {
+        if (division.getInfo().isLeader()
+                && !member.equals(server.getId())
+                && RaftMembers.isIn(member, division.getRaftConf())
+                && silentMillis(member).isEmpty()) {
+            var _ = transfer(null);
+        }
+    }
+
+    /// Keeps a joining node supplied with entries. Ratis sends it entries only while new ones arrive, so on an
+    /// idle cluster this method writes empty ones. Ratis drops a silent joining node only while no entries
+    /// arrive, or when this node stops leading; until then it accepts no other change. So this method stops
+    /// writing entries when the joining node falls silent, and later gives up leadership. It does so at once if
+    /// the sender has failed, because Ratis starts only those of members again.
+    private void feed(MemberChange change, CompletableFuture<Long> changed) {
+        RaftPeerId joiner = RaftMembers.peerId(change.member());
+        boolean isComing = change.standing() != Standing.GONE && !RaftMembers.isIn(joiner, division.getRaftConf());
+        long silentMillis = isComing ? silentMillis(joiner).orElse(Long.MAX_VALUE) : 0;
+        if (silentMillis < SILENT_MILLIS) {
+            writeNothing.run();
+        } else if (silentMillis > LOST_MILLIS && !changed.isDone()) {
+            var _ = transfer(null);
+        }
+    }
+
+    /// @return empty if no sender runs for the peer
+    OptionalLong silentMillis(RaftPeerId peer) {
+        return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .filter(follower -> follower.getId().getId().equals(peer.toByteString()))
+                .mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs)
+                .findFirst();
+    }
+
+    /// @param to null for any node that is elected
+    CompletableFuture<Long> transfer(@Nullable RaftPeerId to) {
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
+                client, server.getId(), division.getGroup().getGroupId(), calls.incrementAndGet(), to, 10_000);
+        try {
+            return server.transferLeadershipAsync(request)
+                    .thenApply(reply -> checked(reply).getLogIndex());
+        } catch (IOException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+    }
+}

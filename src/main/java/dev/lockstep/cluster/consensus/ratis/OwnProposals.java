@@ -1,0 +1,100 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.link.CongestionWindow;
+import dev.lockstep.cluster.link.PeerLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
+/// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
+final class OwnProposals {
+    static final String PROPOSE = PeerPort.LOG_CALLS + "offer";
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    /// A node that stops leading may never answer.
+    private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int NEAR = Integer.MAX_VALUE;
+
+    private final PeerPort port;
+    private final ProposalOrder order;
+    private final Succession succession;
+    private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong enteredBytes = new AtomicLong();
+
+    OwnProposals(PeerPort port, ProposalOrder order, Succession succession) {
+        this.port = port;
+        this.order = order;
+        this.succession = succession;
+    }
+
+    /// @param entered completes once this node has committed the command as the leader
+    CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
+        long millis = LOCAL_TIMEOUT.toMillis()
+                + 1000 * enteredBytes.addAndGet(command.size()) / PeerLine.BYTES_PER_SECOND_MIN;
+        long number = numbers.incrementAndGet();
+        open.put(number, entered);
+        return entered.orTimeout(millis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
+            var _ = open.remove(number);
+            enteredBytes.addAndGet(-command.size());
+        });
+    }
+
+    CompletableFuture<Long> forward(Member leader, Bytes command) {
+        ProposalOrder.Numbered proposal = order.number(leader, command);
+        CongestionWindow window = port.lines().to(leader.node()).proposals();
+        CongestionWindow.Flight flight = window.begin(command.size());
+        CompletableFuture<Bytes> call = port.carry(leader, PROPOSE, proposal.frame(), SILENCE_MAX);
+        long number = numbers.incrementAndGet();
+        open.put(number, call);
+        return call.whenComplete((_, failure) -> {
+                    var _ = open.remove(number);
+                    window.end(flight);
+                    if (failure == null) {
+                        window.arrived(flight);
+                    } else {
+                        order.failed(proposal);
+                        succession.failed(RaftMembers.peerId(leader), failure);
+                    }
+                })
+                .thenApply(answer -> answer.buffer().getLong());
+    }
+
+    /// A leader that has fallen silent answers no more, and the next one can take these proposals at once.
+    void leaderHasChanged() {
+        open.values().forEach(call -> call.completeExceptionally(new IOException("another node leads")));
+    }
+
+    /// See [RatisConsensus#windowBytes]. The line is that to the leader, or, on the leader, the thinnest one to its
+    /// best majority.
+    int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
+        int bytes = leader.equals(self)
+                ? voters.stream()
+                        .map(one -> one.equals(self) ? NEAR : windowBytes(one, PeerLine::entries))
+                        .sorted(Comparator.reverseOrder())
+                        .skip(voters.size() / 2)
+                        .findFirst()
+                        .orElse(NEAR)
+                : windowBytes(leader, PeerLine::proposals);
+        return bytes == NEAR ? 0 : bytes;
+    }
+
+    private int windowBytes(NodeId peer, Function<PeerLine, CongestionWindow> window) {
+        PeerLine line = port.lines().to(peer);
+        return line.isFar() ? window.apply(line).bytes() : NEAR;
+    }
+}

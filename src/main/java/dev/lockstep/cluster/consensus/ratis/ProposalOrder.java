@@ -1,0 +1,122 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.transport.Frame;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the proposals of a node in order on their way to the leader, although their calls run in parallel.
+///
+/// The node numbers its proposals, and the leader accepts each one only after its predecessor. After a failed proposal
+/// or a change of leader, the node starts a new *stream* of numbers. Thread-safe.
+final class ProposalOrder {
+    /// Streams that a leader remembers. Proposals of a forgotten stream fail, and the node starts a new one.
+    private static final int STREAMS_MAX = 256;
+    /// How long the leader waits for a preceding proposal, which a smaller one may overtake on a thin line.
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /// Used by the node that proposes.
+    private @Nullable Member leader;
+    private long stream;
+    private long nextNumber;
+
+    /// Used by the leader.
+    private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// An encoded proposal, and the stream that its number belongs to.
+    record Numbered(long stream, Frame frame) {}
+
+    /// Numbers a proposal to the leader, in the order of the calls.
+    synchronized Numbered number(Member to, Bytes command) {
+        if (!to.equals(leader)) {
+            leader = to;
+            begin();
+        }
+        Wire.NumberedProposal proposal = Wire.NumberedProposal.newBuilder()
+                .setStream(stream)
+                .setNumber(nextNumber++)
+                .build();
+        return new Numbered(stream, Frame.of(command).within(proposal, Wire.NumberedProposal.COMMAND_FIELD_NUMBER));
+    }
+
+    /// Starts a new stream, so that later proposals do not wait for the failed one.
+    synchronized void failed(Numbered proposal) {
+        if (proposal.stream() == stream) {
+            begin();
+        }
+    }
+
+    private void begin() {
+        stream = ThreadLocalRandom.current().nextLong();
+        nextNumber = 0;
+    }
+
+    /// Calls `entering` with the command once all proposals with lower numbers have entered the log.
+    ///
+    /// @throws IOException if one of them does not arrive in time
+    <T> T inTurn(Bytes frame, Entering<T> entering) throws IOException, InterruptedException {
+        Wire.NumberedProposal proposal = Messages.decode(Wire.NumberedProposal.parser(), frame);
+        awaitTurn(proposal.getStream(), proposal.getNumber());
+        try {
+            return entering.enter(Messages.copy(proposal.getCommand()));
+        } finally {
+            passed(proposal.getStream(), proposal.getNumber());
+        }
+    }
+
+    @FunctionalInterface
+    interface Entering<T> {
+        T enter(Bytes command);
+    }
+
+    private void awaitTurn(long ofStream, long number) throws IOException, InterruptedException {
+        try {
+            Futures.await(turn(ofStream, number), PATIENCE);
+        } catch (IOException missing) {
+            throw new IOException("an earlier proposal is missing", missing);
+        }
+    }
+
+    private synchronized CompletableFuture<Void> turn(long ofStream, long number) {
+        Sequence turns = turns(ofStream);
+        if (number <= turns.next) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return turns.waiting.computeIfAbsent(number, _ -> new CompletableFuture<>());
+    }
+
+    private void passed(long ofStream, long number) {
+        CompletableFuture<Void> follower;
+        synchronized (this) {
+            Sequence turns = turns(ofStream);
+            turns.next = Math.max(turns.next, number + 1);
+            follower = turns.waiting.remove(number + 1);
+        }
+        if (follower != null) {
+            follower.complete(null);
+        }
+    }
+
+    private Sequence turns(long ofStream) {
+        if (byStream.size() >= STREAMS_MAX && !byStream.containsKey(ofStream)) {
+            byStream.remove(byStream.keySet().iterator().next());
+        }
+        return byStream.computeIfAbsent(ofStream, _ -> new Sequence());
+    }
+
+    /// The proposals of one stream.
+    private static final class Sequence {
+        private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
+        private long next;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
+import dev.lockstep.cluster.consensus.transport.Causes;
+import dev.lockstep.cluster.link.PeerLine;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets one follower catch up by a snapshot.
+///
+/// 1. A newcomer waits for a new snapshot if that is cheaper than replaying the log since the last one.
+/// 2. [SnapshotSender] sends the snapshot.
+/// 3. Until the follower has caught up, `Compaction` keeps the entries after the snapshot. Otherwise a transfer that
+///    takes longer than the interval between two snapshots would be followed by the next one, indefinitely.
+///
+/// Used by the thread of the follower's [EntrySender], except for [#neededIndex].
+final class SnapshotCatchUp {
+    /// A snapshot waits for a sync point, which a halted folder may never reach. After this time, the newcomer
+    /// gets the previous snapshot and the log.
+    private static final Duration NEW_SNAPSHOT_MAX = Duration.ofSeconds(60);
+
+    /// The log is not kept for a follower that has been silent for this long.
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private static final long RETRY_PAUSE_MILLIS = 1000;
+    private static final long NOTHING = Long.MAX_VALUE;
+    private static final Logger log = LoggerFactory.getLogger(SnapshotCatchUp.class);
+
+    private final GrpcLogAppender sender;
+    private final FollowerInfo follower;
+    private final CatalogStateMachine machine;
+    private final PeerLine line;
+    private final long createdNanos = System.nanoTime();
+    private final long snapshotIndexAtFirst;
+
+    /// Of the snapshot that was sent last, until the follower has caught up.
+    private volatile long sentIndex = NOTHING;
+
+    /// After a failure, the next transfer waits until the follower has answered a heartbeat after this time.
+    /// Otherwise the snapshot would be read again and again for a member that is switched off.
+    private @Nullable Timestamp retryAfter;
+
+    SnapshotCatchUp(GrpcLogAppender sender, PeerLine line) {
+        this.sender = sender;
+        this.follower = sender.getFollower();
+        this.machine = (CatalogStateMachine) sender.getServer().getStateMachine();
+        this.line = line;
+        this.snapshotIndexAtFirst = machine.snapshotIndex();
+    }
+
+    /// Sends a snapshot if the follower needs one. Blocks meanwhile.
+    ///
+    /// @return whether the follower may be sent entries now
+    boolean sendIfNeeded() {
+        if (awaitsNewSnapshot()) {
+            return false;
+        }
+        SnapshotInfo snapshot = machine.getLatestSnapshot();
+        if (sender.shouldInstallSnapshot(snapshot != null) && snapshot != null) {
+            boolean mayTry =
+                    retryAfter == null || follower.getLastRpcResponseTime().compareTo(retryAfter) > 0;
+            return mayTry && send(snapshot);
+        }
+        if (follower.getMatchIndex() >= machine.snapshotIndex() && !sender.hasAppendEntries()) {
+            sentIndex = NOTHING;
+        }
+        return true;
+    }
+
+    private boolean awaitsNewSnapshot() {
+        return sender.getLeaderState().isFollowerBootstrapping(follower)
+                && !follower.hasAttemptedToInstallSnapshot()
+                && machine.snapshotIndex() == snapshotIndexAtFirst
+                && System.nanoTime() - createdNanos < NEW_SNAPSHOT_MAX.toNanos()
+                && machine.requestSnapshotIfCheaper();
+    }
+
+    private boolean send(SnapshotInfo snapshot) {
+        sentIndex = snapshot.getIndex();
+        try {
+            new SnapshotSender(sender, line).send(snapshot);
+        } catch (IOException failed) {
+            sentIndex = NOTHING;
+            retryAfter = Timestamp.currentTime().addTimeMs(RETRY_PAUSE_MILLIS);
+            log.atDebug()
+                    .addKeyValue("peer", follower.getId())
+                    .addKeyValue("cause", Causes.text(failed))
+                    .log("snapshot not sent; trying again");
+            return false;
+        }
+        retryAfter = null;
+        follower.getErrorState().updateErrorCount(false);
+        follower.setSnapshotIndex(snapshot.getIndex());
+        follower.setAttemptedToInstallSnapshot();
+        return true;
+    }
+
+    /// The first entry that the log should keep for this follower; [Long#MAX_VALUE] for none. Any thread.
+    long neededIndex() {
+        boolean isAlive =
+                sender.isRunning() && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENCE_MAX.toMillis();
+        return isAlive ? Math.max(sentIndex, follower.getMatchIndex()) : NOTHING;
+    }
+}

@@ -1,0 +1,237 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
+import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
+import dev.lockstep.cluster.consensus.ratis.storage.UnappliedEntries;
+import dev.lockstep.cluster.consensus.ratis.storage.VoteFile;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a follower confirm entries only once they are on its disk, because the leader counts a confirmed entry
+/// towards a majority.
+///
+/// Ratis 3.3.0 waits only for entries that a request adds to the log in memory. If the leader sends entries again
+/// on a new connection while the first request is still being written, Ratis confirms them at once. It also
+/// checks the leader's term some time before it appends. By then this node may have voted for another leader that
+/// lacks the entries, or may have entries of that leader, which the old ones would replace.
+///
+/// A node that was away receives missed entries faster than it applies them, and Ratis keeps unapplied entries in
+/// memory. So entries that are already committed are confirmed only once all entries before them are applied, or
+/// after [#APPLY_MAX].
+///
+/// A vote, too, is sent only once it is on disk.
+///
+/// Thread-safe.
+final class StoredEntries {
+    /// After this time the request fails, and the leader sends the entries again.
+    private static final Duration WRITE_MAX = Duration.ofSeconds(10);
+
+    /// Shorter than the time after which the leader gives up the request and sends more entries.
+    private static final Duration APPLY_MAX = Duration.ofMillis(1500);
+
+    private static final Duration POLL_PAUSE = Duration.ofMillis(2);
+    private static final Executor WAITING =
+            task -> Thread.ofVirtual().name("stored-entries").start(task);
+
+    private final RaftServer server;
+    private final ConfirmedEntries confirmed;
+    private volatile @Nullable UnappliedEntries unapplied;
+
+    private StoredEntries(RaftServer server, ConfirmedEntries confirmed) {
+        this.server = server;
+        this.confirmed = confirmed;
+    }
+
+    /// Wraps the server that answers the leader.
+    static RaftServer confirmedBy(RaftServer server, ConfirmedEntries confirmed) {
+        StoredEntries entries = new StoredEntries(server, confirmed);
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "appendEntriesAsync" ->
+                        entries.append(CompressedEntries.expand((AppendEntriesRequestProto) arguments[0], server));
+                    case "requestVote" -> entries.vote((RequestVoteRequestProto) arguments[0]);
+                    case "installSnapshot" -> entries.receive((InstallSnapshotRequestProto) arguments[0]);
+                    default -> entries.call(method, arguments);
+                });
+    }
+
+    private Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException failed) {
+            throw failed.getTargetException();
+        }
+    }
+
+    private InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
+        RaftServer.Division division = division(part.getServerRequest());
+        InstallSnapshotReplyProto reply = server.installSnapshot(withoutKnownMembers(part, division));
+        if (part.getSnapshotChunk().getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            ReceivedParts.removeAllBut(
+                    division.getRaftStorage(), part.getSnapshotChunk().getRequestId());
+        }
+        return reply;
+    }
+
+    /// For each part that lists the members, Ratis 3.3.0 removes its own list and then sets it again, without a lock.
+    /// An election that begins in between uses an earlier list, and stops the log if this node is no voter in it.
+    private static InstallSnapshotRequestProto withoutKnownMembers(
+            InstallSnapshotRequestProto part, RaftServer.Division division) throws IOException {
+        if (!part.hasLastRaftConfigurationLogEntryProto()) {
+            return part;
+        }
+        LogEntryProto members = part.getLastRaftConfigurationLogEntryProto();
+        boolean isKnown = division.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(members))
+                && MembersFile.of(division).isStored(members.getIndex());
+        return isKnown
+                ? part.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+                : part;
+    }
+
+    /// Ratis moves the file with the vote into place; only syncing the directory makes that durable.
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RaftServer.Division division = division(request.getServerRequest());
+        confirmed.requireWhole(request, division);
+        RequestVoteReplyProto reply = server.requestVote(request);
+        if (reply.getServerReply().getSuccess()) {
+            VoteFile.sync(division);
+        }
+        return reply;
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        return answered(request).thenApply(reply -> {
+            if (reply.getResult() == AppendResult.INCONSISTENCY) {
+                confirmed.refused(request, division(request.getServerRequest()));
+            } else if (reply.getResult() == AppendResult.SUCCESS && request.getEntriesCount() > 0) {
+                makeTermDurable(request);
+            }
+            return reply;
+        });
+    }
+
+    private void makeTermDurable(AppendEntriesRequestProto request) {
+        try {
+            confirmed.makeTermDurable(request.getLeaderTerm(), division(request.getServerRequest()));
+        } catch (IOException failed) {
+            throw new CompletionException(failed);
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> answered(AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() == 0) {
+            return server.appendEntriesAsync(request);
+        }
+        return appendInTurn(request).thenCompose(reply -> {
+            unapplied(request).letGo(request.getEntriesList());
+            if (reply.getResult() != AppendResult.SUCCESS || (isStored(request, reply) && !isFarAhead(request))) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            return CompletableFuture.supplyAsync(() -> onceStored(request, reply), WAITING);
+        });
+    }
+
+    private UnappliedEntries unapplied(AppendEntriesRequestProto request) {
+        UnappliedEntries known = unapplied;
+        if (known == null) {
+            known = new UnappliedEntries(division(request.getServerRequest()));
+            unapplied = known;
+        }
+        return known;
+    }
+
+    /// Returns once the entries are in the log in memory.
+    private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
+            throws IOException {
+        RaftServer.Division division = division(request.getServerRequest());
+        LearnersTimer.end(division);
+        TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
+        boolean isBeforeMembers = division.getRaftConf().getLogEntryIndex() > last.getIndex();
+        return isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))
+                ? confirmAgain(request, last)
+                : server.appendEntriesAsync(request);
+    }
+
+    /// Answers a request whose entries are all in the log, by a heartbeat. Ratis 3.3.0 would forget each change of
+    /// members after the first of them, although its entry stays.
+    private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
+            throws IOException {
+        AppendEntriesRequestProto heartbeat = request.toBuilder()
+                .clearEntries()
+                .setPreviousLog(last.toProto())
+                .build();
+        return server.appendEntriesAsync(heartbeat).thenApply(reply -> {
+            AppendEntriesReplyProto.Builder answer = reply.toBuilder().setIsHearbeat(false);
+            return reply.getResult() == AppendResult.SUCCESS
+                    ? answer.setMatchIndex(last.getIndex())
+                            .setNextIndex(last.getIndex() + 1)
+                            .build()
+                    : answer.build();
+        });
+    }
+
+    private AppendEntriesReplyProto onceStored(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        long started = System.nanoTime();
+        Polling polling = Polling.every(POLL_PAUSE);
+        try {
+            if (!polling.atMost(WRITE_MAX).until(() -> isStored(request, reply))) {
+                throw new CompletionException(new IOException("the entries are not on disk after " + WRITE_MAX));
+            }
+            polling.atMost(APPLY_MAX.minusNanos(System.nanoTime() - started)).until(() -> !isFarAhead(request));
+            return reply;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(interrupted);
+        }
+    }
+
+    /// Whether the entries are already committed, and this node has not applied all entries before them.
+    private boolean isFarAhead(AppendEntriesRequestProto request) {
+        return request.getLeaderCommit()
+                        >= request.getEntries(request.getEntriesCount() - 1).getIndex()
+                && division(request.getServerRequest()).getInfo().getLastAppliedIndex()
+                        < request.getEntries(0).getIndex() - 1;
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto request) {
+        try {
+            return server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+        } catch (IOException failed) {
+            throw new CompletionException(failed);
+        }
+    }
+
+    /// @throws CompletionException if the leader's term has ended
+    private boolean isStored(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        RaftServer.Division division = division(request.getServerRequest());
+        boolean isStored = division.getRaftLog().getFlushIndex() >= reply.getMatchIndex();
+        if (division.getInfo().getCurrentTerm() != request.getLeaderTerm()) {
+            throw new CompletionException(new IOException("term " + request.getLeaderTerm() + " is over"));
+        }
+        return isStored;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.cluster.link.CongestionWindow;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// The requests with entries that one follower has not confirmed, as flights of its line's window. Thread-safe.
+final class UnconfirmedEntries {
+    private final CongestionWindow window;
+    private final Deque<Sent> requests = new ArrayDeque<>();
+
+    private record Sent(long lastIndex, CongestionWindow.Flight flight) {}
+
+    UnconfirmedEntries(CongestionWindow window) {
+        this.window = window;
+    }
+
+    /// @return the bytes of all unconfirmed entries
+    synchronized long add(long lastIndex, int bytes) {
+        requests.addLast(new Sent(lastIndex, window.begin(bytes)));
+        return requests.stream().mapToLong(one -> one.flight().bytes()).sum();
+    }
+
+    synchronized void confirmed(long matchIndex) {
+        while (!requests.isEmpty() && requests.getFirst().lastIndex() <= matchIndex) {
+            CongestionWindow.Flight flight = requests.removeFirst().flight();
+            window.arrived(flight);
+            window.end(flight);
+        }
+    }
+
+    /// Called when no answer is awaited any more.
+    synchronized void clear() {
+        requests.forEach(one -> window.end(one.flight()));
+        requests.clear();
+    }
+}

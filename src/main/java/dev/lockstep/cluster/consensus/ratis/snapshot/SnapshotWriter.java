@@ -1,0 +1,150 @@
+package dev.lockstep.cluster.consensus.ratis.snapshot;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.consensus.ReplicatedState;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes snapshots of the catalog while the log runs, one at a time. They hold no contents.
+///
+/// 1. One is due after 20,000 entries, or after 64 MiB of log and twice the last one's size ([SnapshotPace]).
+/// 2. The state is pinned at once and written on another thread. The snapshot counts only once a sync point has made
+///    the effects of all commits up to its index durable outside of the log.
+/// 3. [Compaction] then has the log compacted at least up to the previous snapshot, even if a member is away.
+///
+/// A member that is further behind catches up by installing the leader's snapshot (`SnapshotCatchUp`). `Rescans`
+/// then compares its index with the new catalog, and `Fetches` gets the contents that its folder lacks.
+public final class SnapshotWriter {
+    private static final String UNFINISHED = ".unfinished";
+    private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
+
+    private final ReplicatedState state;
+    private final SimpleStateMachineStorage storage;
+    private @Nullable Thread writing;
+    private @Nullable SingleFileSnapshotInfo finished;
+    private boolean isClosed;
+
+    public SnapshotWriter(ReplicatedState state, SimpleStateMachineStorage storage) {
+        this.state = state;
+        this.storage = storage;
+    }
+
+    /// @param directory of the snapshots; need not exist
+    /// @return the index of the newest one, -1 if there is none
+    public static long lastIndex(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return -1;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+                            file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .mapToLong(matcher -> Long.parseLong(matcher.group(2)))
+                    .max()
+                    .orElse(-1);
+        }
+    }
+
+    public synchronized boolean isWriting() {
+        return writing != null;
+    }
+
+    /// @return the snapshot finished since the last call, null if there is none
+    public synchronized @Nullable SingleFileSnapshotInfo takeFinished() {
+        SingleFileSnapshotInfo taken = finished;
+        finished = null;
+        return taken;
+    }
+
+    /// Starts a snapshot of the current state, unless one is under way. Called on the applying thread.
+    ///
+    /// @return whether a snapshot was started
+    public synchronized boolean begin(TermIndex applied) {
+        // After a restart, the state is ahead until its commits have been applied again.
+        if (writing != null || finished != null || isClosed || state.appliedIndex() > applied.getIndex()) {
+            return false;
+        }
+        ReplicatedState.Pin pin = state.pin();
+        Path target =
+                storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
+        writing = Thread.ofPlatform().daemon(true).name("snapshot").start(() -> write(pin, applied, target));
+        return true;
+    }
+
+    private void write(ReplicatedState.Pin pin, TermIndex applied, Path target) {
+        SingleFileSnapshotInfo written = null;
+        try (pin) {
+            Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
+            Files.deleteIfExists(unfinished);
+            pin.writeTo(unfinished);
+            DurableFiles files = new DurableFiles();
+            files.sync(unfinished);
+            FailPoint.SNAPSHOT_WRITTEN.reach();
+            MD5Hash digest = md5(unfinished);
+            Futures.get(state.syncPoint(applied.getIndex()));
+            FailPoint.SNAPSHOT_SYNCED.reach();
+            MD5FileUtil.saveMD5File(target.toFile(), digest);
+            FailPoint.SNAPSHOT_SUMMED.reach();
+            files.place(unfinished, target);
+            FailPoint.SNAPSHOT_NAMED.reach();
+            written = new SingleFileSnapshotInfo(new FileInfo(target, digest), applied);
+        } catch (IOException failure) {
+            log.atWarn().addKeyValue("cause", failure.toString()).log("snapshot failed; the log is not compacted");
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } finally {
+            finish(written);
+        }
+    }
+
+    /// The method of Ratis 3.3.0 maps the whole file, which counts as resident memory, and fails beyond 2 GiB.
+    static MD5Hash md5(Path file) throws IOException {
+        MessageDigest digest = MD5FileUtil.newMD5();
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        return MD5Hash.newInstance(digest.digest());
+    }
+
+    private synchronized void finish(@Nullable SingleFileSnapshotInfo written) {
+        writing = null;
+        if (written != null) {
+            finished = written;
+        }
+    }
+
+    /// Deletes the files that a killed process left unfinished.
+    public void removeUnfinished(Path directory) throws IOException {
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory, "*" + UNFINISHED)) {
+            for (Path leftover : leftovers) {
+                Files.delete(leftover);
+            }
+        }
+    }
+
+    public synchronized void close() {
+        isClosed = true;
+        if (writing != null) {
+            writing.interrupt();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/// For each member the last log index that a leader knew to be on its disk, and the term of that leader. Each member
+/// stores them all. A stored end stays true: only newer terms take entries away.
+///
+/// Thread-safe.
+public final class LogEnds {
+    private static final String NAME = "log-ends";
+    static final TermIndex NONE = TermIndex.valueOf(0, -1);
+
+    private final Path directory;
+    private final Map<String, TermIndex> ends = new TreeMap<>();
+    /// Owned by the thread that calls [#store()].
+    private Bytes stored = Bytes.EMPTY;
+
+    private LogEnds(Path directory) {
+        this.directory = directory;
+    }
+
+    /// @param directory of one group; need not exist yet
+    public static LogEnds read(Path directory) throws IOException {
+        LogEnds ends = new LogEnds(directory);
+        Path file = directory.resolve(NAME);
+        if (Files.exists(file)) {
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            // A power loss may leave a file without its bytes; then the other members still know.
+            if (bytes.remaining() > Integer.BYTES && bytes.getInt() == checksum(bytes.slice())) {
+                ends.learn(Bytes.copyOf(bytes));
+            }
+        }
+        return ends;
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        return (int) checksum.getValue();
+    }
+
+    /// @return index -1 if nothing is known
+    public synchronized TermIndex of(RaftPeerId member) {
+        return ends.getOrDefault(member.toString(), NONE);
+    }
+
+    /// @param end the term of the leader that knows it, and the index; ignored if a later one is known, or if the
+    ///     index is -1 because that leader knows none yet
+    public synchronized void learn(RaftPeerId member, TermIndex end) {
+        if (end.getIndex() >= 0 && end.compareTo(of(member)) > 0) {
+            ends.put(member.toString(), end);
+        }
+    }
+
+    /// @param told by another member, from [#encode()]
+    public void learn(Bytes told) {
+        for (Wire.LogEnds.End end : Messages.decode(Wire.LogEnds.parser(), told).getEndsList()) {
+            learn(RaftPeerId.valueOf(end.getPeer()), TermIndex.valueOf(end.getTerm(), end.getIndex()));
+        }
+    }
+
+    public synchronized void keepOnly(Set<RaftPeerId> members) {
+        ends.keySet().removeIf(member -> !members.contains(RaftPeerId.valueOf(member)));
+    }
+
+    public synchronized Bytes encode() {
+        Wire.LogEnds.Builder message = Wire.LogEnds.newBuilder();
+        ends.forEach((member, end) -> message.addEnds(Wire.LogEnds.End.newBuilder()
+                .setPeer(member)
+                .setTerm(end.getTerm())
+                .setIndex(end.getIndex())));
+        return Messages.encode(message.build());
+    }
+
+    /// Stores the ends if they have changed, without waiting for the disk.
+    ///
+    /// @return whether anything was new
+    public boolean store() throws IOException {
+        Bytes now = encode();
+        if (now.equals(stored)) {
+            return false;
+        }
+        ByteBuffer checked = ByteBuffer.allocate(Integer.BYTES + now.size())
+                .putInt(checksum(now.buffer()))
+                .put(now.buffer());
+        new DurableFiles().writeWithoutSync(directory.resolve(NAME), Bytes.wrap(checked.array()));
+        stored = now;
+        return true;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import dev.lockstep.base.model.Bytes;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/// The content of a log entry: one byte that says whether the entry holds a command, then the command.
+public final class LogFrame {
+    private static final byte NOTHING = 0;
+    private static final byte COMMAND = 1;
+
+    private LogFrame() {}
+
+    public static Message command(Bytes command) {
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {COMMAND})
+                .concat(UnsafeByteOperations.unsafeWrap(command.unsafeArray())));
+    }
+
+    public static Message nothing() {
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(new byte[] {NOTHING}));
+    }
+
+    /// @return null if the entry holds no command
+    public static @Nullable Bytes command(ByteString frame) {
+        if (frame.isEmpty() || frame.byteAt(0) == NOTHING) {
+            return null;
+        }
+        if (frame.byteAt(0) != COMMAND) {
+            throw new IllegalStateException("an entry of the log is of kind " + frame.byteAt(0)
+                    + ", which this version does not know: start this node with the version that the others run");
+        }
+        return Bytes.wrap(frame.substring(1).toByteArray());
+    }
+}

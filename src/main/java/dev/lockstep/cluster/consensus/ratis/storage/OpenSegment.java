@@ -1,0 +1,174 @@
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The log segment to which Ratis appends. A crash or power failure may leave an incomplete record after the last
+/// complete one. That record was never synced, so it was never acknowledged. But Ratis refuses the log because of
+/// it, as it is set to refuse any damaged log. So this class removes the torn record before Ratis reads the log.
+///
+/// A segment is a header, then records: the size of an entry as a variable-length integer, the entry, and the
+/// CRC-32C of both; the rest of the file is zeros.
+///
+/// @param file named `log_inprogress_` and its first index
+public record OpenSegment(Path file) {
+    private static final Logger log = LoggerFactory.getLogger(OpenSegment.class);
+    private static final String NAME = "log_inprogress_";
+    private static final int HEADER_BYTES = 8;
+    private static final int CHECKSUM_BYTES = 4;
+    private static final int SIZE_BYTES_MAX = 5;
+    /// The unit that a disk writes completely or not at all.
+    private static final int SECTOR_BYTES = 512;
+
+    /// @param current the directory of a group's log; need not exist
+    public static List<OpenSegment> in(Path current) throws IOException {
+        if (!Files.isDirectory(current)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(current)) {
+            return files.filter(file -> file.getFileName().toString().startsWith(NAME))
+                    .map(OpenSegment::new)
+                    .toList();
+        }
+    }
+
+    /// The index of the last complete record; the one before the first record if none is complete.
+    long lastIndex() throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        long index = Long.parseLong(file.getFileName().toString().substring(NAME.length())) - 1;
+        for (int next = endOfRecord(bytes, HEADER_BYTES); next > 0; next = endOfRecord(bytes, next)) {
+            index++;
+        }
+        return index;
+    }
+
+    /// The last entry of the segment that lists the members; null if there is none.
+    @Nullable
+    LogEntryProto lastMembers() throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        LogEntryProto found = null;
+        int at = HEADER_BYTES;
+        for (int end = endOfRecord(bytes, at); end > 0; end = endOfRecord(bytes, at)) {
+            CodedInputStream record = CodedInputStream.newInstance(bytes, at, end - CHECKSUM_BYTES - at);
+            int sizeBytes = record.readRawVarint32();
+            LogEntryProto entry = LogEntryProto.parser().parseFrom(bytes, at + record.getTotalBytesRead(), sizeBytes);
+            found = entry.hasConfigurationEntry() ? entry : found;
+            at = end;
+        }
+        return found;
+    }
+
+    /// Overwrites a torn last record with zeros; durable on return. Any other damage is left for Ratis to refuse.
+    public void removeTornRecord() throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int written = written(bytes);
+        int at = Math.min(HEADER_BYTES, bytes.length);
+        int next = endOfRecord(bytes, at);
+        while (next > 0) {
+            at = next;
+            next = endOfRecord(bytes, at);
+        }
+        if (at >= written || !isTorn(bytes, at, written)) {
+            return;
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.allocate(written - at), at);
+            channel.force(true);
+        }
+        log.atWarn()
+                .addKeyValue("file", file)
+                .addKeyValue("bytes", written - at)
+                .log("removed an incomplete last record from the log; it was never acknowledged");
+    }
+
+    private static int written(byte[] bytes) {
+        int written = bytes.length;
+        while (written > 0 && bytes[written - 1] == 0) {
+            written--;
+        }
+        return written;
+    }
+
+    /// @return the end of the complete record at `at`, 0 if there is none
+    private static int endOfRecord(byte[] bytes, int at) {
+        long end = claimedEnd(bytes, at);
+        if (end <= at || end > bytes.length) {
+            return 0;
+        }
+        int stored = (int) end - CHECKSUM_BYTES;
+        return ByteBuffer.wrap(bytes).getInt(stored) == (int) checksum(bytes, at, stored) ? (int) end : 0;
+    }
+
+    /// The end of the record at `at` according to its size; 0 if there is no size, [Long#MAX_VALUE] if the size
+    /// is cut off.
+    private static long claimedEnd(byte[] bytes, int at) {
+        long size = 0;
+        for (int i = 0; i < SIZE_BYTES_MAX; i++) {
+            if (at + i >= bytes.length) {
+                return i == 0 ? 0 : Long.MAX_VALUE;
+            }
+            size |= (bytes[at + i] & 0x7fL) << (7 * i);
+            if (bytes[at + i] >= 0) {
+                return size == 0 ? 0 : at + i + 1 + size + CHECKSUM_BYTES;
+            }
+        }
+        return 0;
+    }
+
+    /// A record that the disk damaged later is not torn: it was complete, and may have been acknowledged. A
+    /// record is torn if nothing follows it and its end or a whole sector of it was never written. The
+    /// write-ahead log of etcd also checks for sectors of zeros.
+    private static boolean isTorn(byte[] bytes, int at, int written) {
+        long end = claimedEnd(bytes, at);
+        if (written > end) {
+            return false;
+        }
+        if (end > bytes.length || written <= end - CHECKSUM_BYTES || isChecksumCutOff(bytes, at, (int) end, written)) {
+            return true;
+        }
+        int first = Math.ceilDiv(at, SECTOR_BYTES) * SECTOR_BYTES;
+        for (int sector = first; sector + SECTOR_BYTES <= end; sector += SECTOR_BYTES) {
+            if (isZero(bytes, sector)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether the entry is correct, and so is the written part of its checksum.
+    private static boolean isChecksumCutOff(byte[] bytes, int at, int end, int written) {
+        int stored = end - CHECKSUM_BYTES;
+        byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES)
+                .putInt(0, (int) checksum(bytes, at, stored))
+                .array();
+        return written < end && Arrays.equals(bytes, stored, written, expected, 0, written - stored);
+    }
+
+    private static long checksum(byte[] bytes, int from, int to) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes, from, to - from);
+        return checksum.getValue();
+    }
+
+    private static boolean isZero(byte[] bytes, int sector) {
+        for (int i = 0; i < SECTOR_BYTES; i++) {
+            if (bytes[sector + i] != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import dev.lockstep.base.model.LostStore;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+
+/// The file in which Ratis stores the term and the vote. It has no checksum, and Ratis treats a store without the
+/// file as a new one. A store that lost its vote could vote twice, so a missing file or an unexpected format is
+/// refused.
+///
+/// @param directory of one group
+public record VoteFile(Path directory) {
+    private static final Pattern TERM = Pattern.compile("term=\\d{1,18}");
+    private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
+    private static final int LINES = 2;
+
+    /// Ratis moves the file into place; only syncing the directory makes that durable.
+    public static void sync(RaftServer.Division division) throws IOException {
+        File current = division.getRaftStorage().getStorageDir().getCurrentDir();
+        new DurableFiles().sync(current.toPath());
+    }
+
+    /// @throws IOException with instructions for the administrator, if the file is missing or damaged
+    public void requireWhole(String node) throws IOException {
+        Path file = file();
+        String wayOut = ": this store cannot vote any more; on a living node: lockstep members replace " + node;
+        if (!Files.exists(file)) {
+            if (hasLog()) {
+                throw new LostStore("the file " + file + " is missing" + wayOut);
+            }
+            return;
+        }
+        List<String> lines = lines(file);
+        boolean isWhole = lines.size() == LINES
+                && lines.stream().anyMatch(line -> TERM.matcher(line).matches())
+                && lines.stream().anyMatch(line -> VOTE.matcher(line).matches());
+        if (!isWhole) {
+            throw new LostStore("the file " + file + " is damaged" + wayOut);
+        }
+    }
+
+    /// The newest term that this store knows; 0 if there is no file. The file must be whole.
+    public long term() throws IOException {
+        Path file = file();
+        return Files.exists(file)
+                ? lines(file).stream()
+                        .filter(line -> TERM.matcher(line).matches())
+                        .mapToLong(line -> Long.parseLong(line.substring(line.indexOf('=') + 1)))
+                        .findFirst()
+                        .orElse(0)
+                : 0;
+    }
+
+    private Path file() {
+        return directory.resolve("current").resolve("raft-meta");
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+    }
+
+    private boolean hasLog() throws IOException {
+        Path current = directory.resolve("current");
+        if (!Files.isDirectory(current)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(current)) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith("log_"));
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/// Checks and repairs the files in which Ratis stores the log, the vote and the members, and limits the memory
+/// that log entries use.
+///
+/// May use `consensus.ratis.snapshot`, `consensus.transport`, `state` and `wire`.
+@NullMarked
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import org.jspecify.annotations.NullMarked;

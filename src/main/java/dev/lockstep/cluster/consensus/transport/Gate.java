@@ -1,0 +1,296 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.NodeKey;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Caller;
+import dev.lockstep.cluster.consensus.PeerCalls.Refused;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.Contexts;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks the sender and the receiver of every message on the peer port, because Ratis checks neither. Without
+/// this check, an address that leads to the wrong node would let one node count as two, and two of five nodes
+/// could commit. Thread-safe.
+public final class Gate implements ServerInterceptor {
+    private static final Metadata.Key<String> MEANT_FOR =
+            Metadata.Key.of("lockstep-store", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Context.Key<Caller> CALLER = Context.key("caller");
+    private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int WARNINGS_MAX = 256;
+    /// Longer than the pause between two calls of a member, also after a refusal.
+    private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
+    /// Delays the warning, because a new member may call before this node has learned that it is a member.
+    private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+    private static final Logger log = LoggerFactory.getLogger(Gate.class);
+
+    private final Member self;
+    private final PeerBuild build;
+    private final boolean hasKeys;
+    private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
+    /// Keyed by node name.
+    private final Map<String, Misfit> misfits = new ConcurrentHashMap<>();
+    private volatile @Nullable Predicate<StoreId> members;
+
+    /// A caller whose build is incompatible with this one.
+    private record Misfit(String why, long atNanos) {
+        private boolean isCurrent() {
+            return System.nanoTime() - atNanos < MISFIT_NANOS;
+        }
+    }
+
+    /// @param hasKeys whether the members of this cluster prove their identity with keys
+    public Gate(Member self, PeerBuild build, boolean hasKeys) {
+        this.self = self;
+        this.build = build;
+        this.hasKeys = hasKeys;
+    }
+
+    void trust(Predicate<StoreId> allowed) {
+        members = allowed;
+    }
+
+    /// Why the builds of calling members are incompatible with this one, a sentence for each.
+    List<String> misfits() {
+        return misfits.values().stream()
+                .filter(Misfit::isCurrent)
+                .map(Misfit::why)
+                .sorted()
+                .toList();
+    }
+
+    /// @return why the caller's build is incompatible with this one; empty if it is compatible
+    private Optional<String> misfit(Metadata headers) {
+        PeerBuild other = PeerBuild.of(headers);
+        if (other == null) {
+            return Optional.empty();
+        }
+        Optional<String> why = build.misfit(other);
+        misfits.values().removeIf(old -> !old.isCurrent());
+        misfits.remove(other.node());
+        why.ifPresent(sentence -> misfits.put(other.node(), new Misfit(sentence, System.nanoTime())));
+        return why;
+    }
+
+    /// Adds the intended receiver and the build of this node to every call.
+    ClientInterceptor meantFor(Target peer) {
+        Metadata headers = new Metadata();
+        build.write(headers);
+        peer.store()
+                .filter(store -> !store.equals(Target.ANYBODY))
+                .ifPresent(store -> headers.put(MEANT_FOR, store.value()));
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    /// The node whose call the current thread answers.
+    static Caller caller() {
+        return CALLER.get();
+    }
+
+    /// @throws Refused if the caller is no member and the method is for members only
+    void requireAllowed(Caller caller, String method) throws IOException {
+        if (!hasKeys || method.startsWith(PeerPort.OPEN)) {
+            return;
+        }
+        if (members == null) {
+            throw new IOException(self.node() + " is starting");
+        }
+        if (!isMember(caller)) {
+            throw new Refused(stranger(caller));
+        }
+    }
+
+    private boolean isMember(Caller caller) {
+        Predicate<StoreId> known = members;
+        return known != null && caller.store().filter(known).isPresent();
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+        if (hasKeys && members == null && !service.equals(PeerPort.SERVICE)) {
+            call.close(Status.UNAVAILABLE.withDescription(self.node() + " is starting"), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        Caller caller = caller(call);
+        String meantFor = headers.get(MEANT_FOR);
+        if (meantFor != null && !meantFor.equals(self.store().value())) {
+            return refuse(
+                    call, caller, "the address leads to " + self.node() + ", but the call is for store " + meantFor);
+        }
+        Optional<String> misfit = misfit(headers);
+        if (misfit.isPresent()) {
+            return refuse(call, caller, misfit.get());
+        }
+        if (service.equals(PeerPort.SERVICE)) {
+            return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+        }
+        if (!service.equals(RaftServerProtocolServiceGrpc.SERVICE_NAME)) {
+            return refuse(call, caller, "this node takes no calls for " + service);
+        }
+        return new RaftMessages<>(next.startCall(call, headers), call, caller);
+    }
+
+    private static Caller caller(ServerCall<?, ?> call) {
+        String host = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : "";
+        return new Caller(store(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), host);
+    }
+
+    static Optional<StoreId> store(@Nullable SSLSession session) {
+        try {
+            return session == null
+                    ? Optional.empty()
+                    : Optional.of(NodeKey.storeOf(session.getPeerCertificates()[0].getPublicKey()));
+        } catch (SSLPeerUnverifiedException unproven) {
+            return Optional.empty();
+        }
+    }
+
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Caller caller, String why) {
+        call.close(Status.PERMISSION_DENIED.withDescription(refused(caller, why)), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    String refused(Caller caller, String why) {
+        String who = caller.host()
+                + caller.store().map(store -> " with key " + store).orElse("");
+        if (!why.endsWith(PeerCalls.NO_MEMBER)) {
+            return refused(who, why);
+        }
+        if (claimWarning(who, why)) {
+            NEWCOMERS.execute(() -> {
+                if (!isMember(caller)) {
+                    warn(who, why);
+                }
+            });
+        }
+        return why;
+    }
+
+    /// Logs a warning, at most once a minute for the same peer and reason.
+    ///
+    /// @return the reason, for the refused peer
+    String refused(String who, String why) {
+        if (claimWarning(who, why)) {
+            warn(who, why);
+        }
+        return why;
+    }
+
+    private boolean claimWarning(String who, String why) {
+        long now = System.nanoTime();
+        warnedNanos.values().removeIf(before -> now - before > WARN_EVERY_NANOS);
+        return warnedNanos.size() < WARNINGS_MAX && warnedNanos.putIfAbsent(who + why, now) == null;
+    }
+
+    private static void warn(String who, String why) {
+        log.atWarn().addKeyValue("peer", who).addKeyValue("reason", why).log("a peer was refused");
+    }
+
+    private static String stranger(Caller caller) {
+        return caller.store()
+                .map(store -> "the key " + store + " " + PeerCalls.NO_MEMBER)
+                .orElse("no key was shown");
+    }
+
+    /// @return why a message for the log is refused; null if it is accepted
+    private @Nullable String whyNot(Caller caller, RaftRpcRequestProto request) {
+        String sender = request.getRequestorId().toStringUtf8();
+        String receiver = request.getReplyId().toStringUtf8();
+        if (!receiver.equals(RaftMembers.peerId(self).toString())) {
+            return "the address leads to " + self.node() + ", but the message is for " + receiver;
+        }
+        Misfit misfit = misfits.get(sender.split("@", 2)[0]);
+        if (misfit != null && misfit.isCurrent()) {
+            return misfit.why();
+        }
+        if (!hasKeys) {
+            return null;
+        }
+        if (!isMember(caller)) {
+            return stranger(caller);
+        }
+        boolean isHonest =
+                caller.store().filter(store -> sender.endsWith("@" + store)).isPresent();
+        return isHonest ? null : "it calls itself " + sender + ", which has another key";
+    }
+
+    /// Checks each message, because a stream of messages may outlive a change of the members.
+    private final class RaftMessages<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ServerCall<Q, ?> call;
+        private final Caller caller;
+        private boolean isRefused;
+
+        private RaftMessages(ServerCall.Listener<Q> next, ServerCall<Q, ?> call, Caller caller) {
+            super(next);
+            this.call = call;
+            this.caller = caller;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            String why = isRefused ? null : whyNot(caller, head(message));
+            if (why != null) {
+                isRefused = true;
+                call.close(Status.PERMISSION_DENIED.withDescription(refused(caller, why)), new Metadata());
+            }
+            if (!isRefused) {
+                super.onMessage(message);
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!isRefused) {
+                super.onHalfClose();
+            }
+        }
+
+        private static RaftRpcRequestProto head(Object message) {
+            return switch (message) {
+                case AppendEntriesRequestProto append -> append.getServerRequest();
+                case RequestVoteRequestProto vote -> vote.getServerRequest();
+                case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+                case ReadIndexRequestProto read -> read.getServerRequest();
+                case StartLeaderElectionRequestProto election -> election.getServerRequest();
+                default -> RaftRpcRequestProto.getDefaultInstance();
+            };
+        }
+    }
+}

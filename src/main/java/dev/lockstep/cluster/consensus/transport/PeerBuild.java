@@ -1,0 +1,56 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import dev.lockstep.base.model.Build;
+import dev.lockstep.base.model.NodeId;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.jspecify.annotations.Nullable;
+
+/// The build of a node. Each call contains it in a header, as `PROTOCOL OLDEST NODE VERSION`. The first release
+/// sends no such header; its protocol is 1.
+///
+/// @param protocol version of the formats of messages and log entries; higher in newer builds
+/// @param oldest   protocol of the oldest compatible build
+/// @param version  shown to people
+public record PeerBuild(int protocol, int oldest, String node, String version) {
+    private static final int PROTOCOL = 1;
+    private static final int OLDEST = 1;
+    private static final int WORDS = 4;
+    private static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("lockstep-build", Metadata.ASCII_STRING_MARSHALLER);
+
+    /// The build of this program.
+    public static PeerBuild own(NodeId node) {
+        return new PeerBuild(PROTOCOL, OLDEST, node.value(), Build.VERSION);
+    }
+
+    void write(Metadata headers) {
+        headers.put(HEADER, protocol + " " + oldest + " " + node + " " + version);
+    }
+
+    /// @return null if the header is missing or malformed
+    static @Nullable PeerBuild of(Metadata headers) {
+        String[] words = String.valueOf(headers.get(HEADER)).split(" ", WORDS);
+        try {
+            return words.length < WORDS
+                    ? null
+                    : new PeerBuild(Integer.parseInt(words[0]), Integer.parseInt(words[1]), words[2], words[3]);
+        } catch (NumberFormatException malformed) {
+            return null;
+        }
+    }
+
+    /// @return a sentence that says which node to upgrade, the same on both sides; empty if the builds are
+    ///     compatible
+    Optional<String> misfit(PeerBuild other) {
+        if (other.protocol < oldest) {
+            return Optional.of(other.tooOldMessage(this));
+        }
+        return protocol < other.oldest ? Optional.of(tooOldMessage(other)) : Optional.empty();
+    }
+
+    private String tooOldMessage(PeerBuild newer) {
+        return "%s runs Lockstep %s, which cannot work with %s on %s: upgrade %s"
+                .formatted(node, version, newer.version, newer.node, node);
+    }
+}

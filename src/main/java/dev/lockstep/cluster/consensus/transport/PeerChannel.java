@@ -1,0 +1,197 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.link.PeerLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of this node to one peer, over one connection after the other. A peer may be reachable again at any
+/// moment, but gRPC waits up to two minutes before it connects again, and keeps a dead connection for longer. So after
+/// a silence, new calls use a new connection. Calls under way may still complete on the old one. Thread-safe.
+final class PeerChannel {
+    /// Ends a call of which no byte is answered although other calls are: its service hangs.
+    private static final long HANGING_NANOS = Duration.ofMinutes(3).toNanos();
+
+    private static final String SILENT = "no answer in time";
+
+    private final ManagedChannel channel;
+    private volatile Connection connection = new Connection();
+    private volatile @Nullable PeerLine line;
+
+    PeerChannel(ManagedChannel channel) {
+        this.channel = channel;
+    }
+
+    private static final class Connection {
+        /// Of the requests without an answer.
+        private final AtomicLong sentBytes = new AtomicLong();
+
+        private volatile long receivedNanos = System.nanoTime();
+    }
+
+    /// When a call gives up.
+    ///
+    /// @param isOfSilence whether `time` is counted from the last byte on the connection, not from the call
+    record Deadline(Duration time, boolean isOfSilence) {}
+
+    /// The peer has a build without this method.
+    static final class UnknownMethod extends IOException {
+        private UnknownMethod(String reason) {
+            super(reason);
+        }
+    }
+
+    /// From now on, deadlines allow for this line.
+    void runsOver(PeerLine measured) {
+        line = measured;
+    }
+
+    /// @param isDirect whether the answer may be delivered on the network thread
+    CompletableFuture<Bytes> call(
+            Address peer, MethodDescriptor<Frame, Frame> method, Frame frame, Deadline deadline, boolean isDirect) {
+        Exchange exchange = new Exchange(peer, frame.size(), deadline);
+        CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(exchange);
+        ClientCall<Frame, Frame> call =
+                channel.newCall(method, isDirect ? options.withExecutor(Runnable::run) : options);
+        ClientCalls.asyncUnaryCall(call, frame, exchange);
+        exchange.watch(call);
+        return exchange.answer;
+    }
+
+    /// Lets the next call open a new connection, unless another call has already done so.
+    private synchronized void renew(Connection used) {
+        if (used.equals(connection)) {
+            channel.enterIdle();
+            connection = new Connection();
+        }
+    }
+
+    void close() {
+        channel.shutdownNow();
+    }
+
+    /// One call.
+    private final class Exchange extends ClientStreamTracer.Factory implements StreamObserver<Frame> {
+        private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        private final Connection used = connection;
+        private final long beganNanos = System.nanoTime();
+        private final Address peer;
+        private final Deadline deadline;
+        private volatile long receivedNanos = beganNanos;
+
+        private Exchange(Address peer, int bytes, Deadline deadline) {
+            this.peer = peer;
+            this.deadline = deadline;
+            used.sentBytes.addAndGet(bytes);
+            var _ = answer.whenComplete((_, _) -> used.sentBytes.addAndGet(-bytes));
+        }
+
+        private void watch(ClientCall<?, ?> call) {
+            long leftNanos = leftNanos();
+            if (leftNanos > 0) {
+                long pauseNanos = Math.min(leftNanos, deadline.time().toNanos());
+                Future<?> next =
+                        ForkJoinPool.commonPool().schedule(() -> watch(call), pauseNanos, TimeUnit.NANOSECONDS);
+                var _ = answer.whenComplete((_, _) -> next.cancel(false));
+            } else if (!answer.isDone()) {
+                if (deadline.isOfSilence() || used.receivedNanos - beganNanos <= 0) {
+                    renew(used);
+                }
+                answer.completeExceptionally(new PeerCalls.Silent(peer + ": " + SILENT));
+                call.cancel(SILENT, null);
+            }
+        }
+
+        private long leftNanos() {
+            long nowNanos = System.nanoTime();
+            long waitedNanos = nowNanos - beganNanos;
+            long timeNanos = deadline.time()
+                    .plus(allowance(deadline.isOfSilence() ? used.sentBytes.get() : 0))
+                    .toNanos();
+            return deadline.isOfSilence()
+                    ? Math.min(
+                            timeNanos - Math.min(waitedNanos, nowNanos - used.receivedNanos),
+                            timeNanos + HANGING_NANOS - (nowNanos - receivedNanos))
+                    : timeNanos - waitedNanos;
+        }
+
+        private Duration allowance(long bytes) {
+            PeerLine known = line;
+            return known == null ? Duration.ZERO : known.allowance(bytes);
+        }
+
+        private void received() {
+            long nowNanos = System.nanoTime();
+            receivedNanos = nowNanos;
+            used.receivedNanos = nowNanos;
+            PeerLine known = line;
+            if (known != null) {
+                known.answered();
+            }
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo stream, Metadata headers) {
+            return new ClientStreamTracer() {
+                // Called for each piece of a message.
+                @Override
+                public void inboundWireSize(long bytes) {
+                    received();
+                }
+            };
+        }
+
+        @Override
+        public void onNext(Frame value) {
+            answer.complete(value.joined());
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            Status status = Status.fromThrowable(failure);
+            // An error that the peer reports has no cause here, even if the peer could not reach a third node.
+            Throwable broken = status.getCause();
+            if (broken != null) {
+                renew(used);
+                String message = peer + ": " + Causes.text(broken);
+                answer.completeExceptionally(
+                        message.endsWith("refused")
+                                ? new PeerCalls.Ended(message, failure)
+                                : new IOException(message, failure));
+                return;
+            }
+            String message = peer + ": "
+                    + Objects.requireNonNullElse(
+                            status.getDescription(), status.getCode().name());
+            answer.completeExceptionally(
+                    status.getCode() == Status.Code.UNIMPLEMENTED
+                            ? new UnknownMethod(message)
+                            : new IOException(message, failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            if (!answer.isDone()) {
+                answer.completeExceptionally(new IOException(peer + ": no answer"));
+            }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.PeerCalls.Caller;
+import dev.lockstep.cluster.consensus.PeerCalls.Refused;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.stream.PlainStream;
+import dev.lockstep.cluster.stream.SecureStream;
+import dev.lockstep.cluster.stream.Stream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Separate connections between members, on the port of the calls. Raw bytes take half the processor time that
+/// they take in calls. A connection begins with [SharedPort#MARK], which the other side repeats. Then TLS begins,
+/// with the same keys as for calls, unless the cluster has no keys. Thread-safe.
+public final class PeerStreams implements AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+    /// Further connections are closed at once; the peers that opened them use calls instead.
+    private static final int ACCEPTED_MAX = 64;
+    private static final Logger log = LoggerFactory.getLogger(PeerStreams.class);
+
+    private final Gate gate;
+    private final AddressBook book;
+    private final @Nullable StreamEngines tls;
+    private final NioEventLoopGroup accepting = group("peer-accept", 1);
+    private final NioEventLoopGroup calls = group("peer-call", 0);
+    private final Semaphore places = new Semaphore(ACCEPTED_MAX);
+    private final Set<Stream> accepted = ConcurrentHashMap.newKeySet();
+    private volatile Service service = Stream::close;
+
+    /// Serves a stream that another member opened, on a thread that may block. The stream is closed afterwards.
+    @FunctionalInterface
+    public interface Service {
+        /// @throws IOException if the peer closes the stream or it breaks
+        void serve(Stream stream) throws IOException;
+    }
+
+    /// @param tls null in a cluster without keys
+    PeerStreams(Gate gate, AddressBook book, @Nullable StreamEngines tls) {
+        this.gate = gate;
+        this.book = book;
+        this.tls = tls;
+    }
+
+    private static NioEventLoopGroup group(String name, int threads) {
+        return new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
+    }
+
+    /// Lets gRPC and the streams share one port.
+    NettyServerBuilder shareOn(NettyServerBuilder builder) {
+        return builder.channelFactory(() -> new SharedPort(this::accept))
+                .bossEventLoopGroup(accepting)
+                .workerEventLoopGroup(calls);
+    }
+
+    /// Sets the service for incoming streams. Before the first call of this, they are closed at once.
+    public void serve(Service theService) {
+        service = theService;
+    }
+
+    private void accept(SocketChannel socket) {
+        PlainStream line = new PlainStream(socket, SILENCE_MAX);
+        if (!places.tryAcquire()) {
+            line.close();
+            return;
+        }
+        // Not a virtual thread: copying from a file to a socket would keep other virtual threads from running.
+        Thread.ofPlatform().daemon().name("peer-stream").start(() -> {
+            accepted.add(line);
+            try (line) {
+                socket.configureBlocking(true);
+                line.write(ByteBuffer.wrap(new byte[] {SharedPort.MARK}));
+                try (Stream stream = tls == null ? line : secured(line, tls, socket.getRemoteAddress())) {
+                    service.serve(stream);
+                }
+            } catch (IOException broken) {
+                log.atDebug().addKeyValue("cause", broken.toString()).log("a stream ended");
+            } finally {
+                accepted.remove(line);
+                places.release();
+            }
+        });
+    }
+
+    private Stream secured(PlainStream line, StreamEngines engines, SocketAddress from) throws IOException {
+        String host =
+                from instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
+        return new SecureStream(line, engines.called(), session -> {
+            Caller caller = new Caller(Gate.store(session), host);
+            try {
+                gate.requireAllowed(caller, "a stream");
+            } catch (Refused stranger) {
+                throw new IOException(gate.refused(caller, String.valueOf(stranger.getMessage())), stranger);
+            }
+        });
+    }
+
+    /// Opens a stream to a member. Blocks.
+    ///
+    /// @throws IOException if that fails; calls may still reach the member
+    public Stream open(Target peer) throws IOException {
+        Address address = peer.store().flatMap(book::address).orElse(peer.address());
+        SocketChannel socket = SocketChannel.open();
+        PlainStream line = new PlainStream(socket, SILENCE_MAX);
+        boolean isOpen = false;
+        try {
+            socket.socket()
+                    .connect(
+                            new InetSocketAddress(address.host(), address.port()),
+                            Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+            greet(new PlainStream(socket, CONNECT_TIMEOUT));
+            Stream stream = tls == null ? line : new SecureStream(line, engine(tls, peer), _ -> {});
+            isOpen = true;
+            return stream;
+        } finally {
+            if (!isOpen) {
+                line.close();
+            }
+        }
+    }
+
+    private static void greet(PlainStream line) throws IOException {
+        ByteBuffer mark = ByteBuffer.wrap(new byte[] {SharedPort.MARK});
+        line.write(mark);
+        line.read(mark.clear());
+        if (mark.get(0) != SharedPort.MARK) {
+            throw new IOException("the other side takes no streams");
+        }
+    }
+
+    private static SecureStream.Tls engine(StreamEngines engines, Target peer) throws IOException {
+        StoreId store = peer.store().orElseThrow(() -> new IOException("a stream leads to a known member only"));
+        return engines.calling(store.value(), peer.address().port());
+    }
+
+    @Override
+    public void close() {
+        accepted.forEach(Stream::close);
+        if (tls != null) {
+            tls.close();
+        }
+        var _ = accepting.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = calls.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+
+/// Converts members to Ratis peers and back. The peer id contains node and store, so a replaced disk is another
+/// peer.
+public final class RaftMembers {
+    private static final char BETWEEN = '@';
+    /// Marks the witness in the list that Ratis stores. Servers have a higher one, so Ratis hands leadership to them.
+    /// Not 0, which older builds give to every member.
+    private static final int WITNESS_PRIORITY = 1;
+
+    /// Marks a reader in the same list, as its address for administration, which no node uses.
+    private static final String READER_MARK = "reader";
+    /// Marks a reader that writes, as its address for Ratis's data streams, which no node uses either.
+    private static final String WRITER_MARK = "writes";
+
+    private RaftMembers() {}
+
+    public static RaftPeerId peerId(Member member) {
+        return RaftPeerId.valueOf(
+                member.node().value() + BETWEEN + member.store().value());
+    }
+
+    public static NodeId node(RaftPeerId peer) {
+        String id = peer.toString();
+        return new NodeId(id.substring(0, id.indexOf(BETWEEN)));
+    }
+
+    /// Whether the peer is a member, with or without a vote, once the change under way is complete.
+    public static boolean isIn(RaftPeerId peer, RaftConfiguration members) {
+        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> members.getCurrentPeers(role).stream())
+                .anyMatch(member -> member.getId().equals(peer));
+    }
+
+    public static RaftPeer peer(Member member) {
+        return RaftPeer.newBuilder()
+                .setId(peerId(member))
+                .setAddress(MemberUri.of(Target.of(member)))
+                .build();
+    }
+
+    /// A joining node as it starts, before it knows any members: without a vote.
+    public static RaftPeer learner(Member member) {
+        return RaftPeer.newBuilder(peer(member))
+                .setStartupRole(RaftPeerRole.LISTENER)
+                .build();
+    }
+
+    public static Member member(RaftPeer peer) {
+        String id = peer.getId().toString();
+        StoreId store = new StoreId(id.substring(id.indexOf(BETWEEN) + 1));
+        return new Member(node(peer.getId()), store, MemberUri.address(peer.getAddress()));
+    }
+
+    public static boolean isNameTaken(Member newcomer, Collection<RaftPeer> voters, Collection<RaftPeer> learners) {
+        return Stream.concat(voters.stream(), learners.stream())
+                .map(RaftMembers::member)
+                .anyMatch(member ->
+                        member.node().equals(newcomer.node()) && !member.store().equals(newcomer.store()));
+    }
+
+    /// The members without a vote after the change.
+    public static List<RaftPeer> learners(Collection<RaftPeer> before, MemberChange change) {
+        List<RaftPeer> after = changed(before, change, Standing.LEARNER);
+        if (change.standing().isReader()) {
+            after.add(RaftPeer.newBuilder(peer(change.member()))
+                    .setAdminAddress(READER_MARK)
+                    .setDataStreamAddress(change.standing() == Standing.WRITING_READER ? WRITER_MARK : "")
+                    .build());
+        }
+        return after;
+    }
+
+    public static boolean isReader(RaftPeer peer) {
+        return READER_MARK.equals(peer.getAdminAddress());
+    }
+
+    public static boolean isWriter(RaftPeer peer) {
+        return WRITER_MARK.equals(peer.getDataStreamAddress());
+    }
+
+    /// The peers that have the given role after the change.
+    private static List<RaftPeer> changed(Collection<RaftPeer> before, MemberChange change, Standing standing) {
+        RaftPeer member = RaftMembers.peer(change.member());
+        List<RaftPeer> after = new ArrayList<>(before);
+        after.removeIf(peer -> peer.getId().equals(member.getId()));
+        if (change.standing() == standing) {
+            after.add(member);
+        }
+        return after;
+    }
+
+    /// The voters after the change, with their priorities.
+    public static List<RaftPeer> voters(Collection<RaftPeer> before, MemberChange change) {
+        List<RaftPeer> after = changed(before, change, Standing.VOTER);
+        if (change.standing() == Standing.WITNESS) {
+            after.add(ranked(peer(change.member()), WITNESS_PRIORITY));
+        }
+        int priority = after.stream().anyMatch(RaftMembers::isWitness) ? WITNESS_PRIORITY + 1 : 0;
+        return after.stream()
+                .map(peer -> isWitness(peer) ? peer : ranked(peer, priority))
+                .toList();
+    }
+
+    public static boolean isWitness(RaftPeer peer) {
+        return peer.getPriority() == WITNESS_PRIORITY;
+    }
+
+    private static RaftPeer ranked(RaftPeer peer, int priority) {
+        return RaftPeer.newBuilder(peer).setPriority(priority).build();
+    }
+}

@@ -1,0 +1,247 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Records which node a folder belongs to. The text is in an extended attribute of the directory, which usual
+/// tools leave alone. On file systems without such attributes it is in the file [#NAME], or in `marker` if [#NAME]
+/// is a directory.
+///
+/// A marker file was written by an administrator or an older build, so it takes precedence over the attribute. The
+/// next start moves its text into the attribute.
+///
+/// @param cluster of the folder
+/// @param node    that the folder belongs to
+/// @param store   id of the state directory that belongs to the folder
+/// @param state   path of that directory; empty if an older build wrote the marker
+public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Path> state) {
+    public static final String NAME = ".lockstep";
+    static final String FILE = "marker";
+    private static final String STAGED = "marker.new";
+    private static final Pattern FORM =
+            Pattern.compile("cluster (\\S+)\\s+node (\\S+)\\s+store (\\S+)(?:\\s+state (.+))?", Pattern.DOTALL);
+
+    private static Path file(Path folder) {
+        Path hidden = folder.resolve(NAME);
+        return Files.isDirectory(hidden, LinkOption.NOFOLLOW_LINKS) ? hidden.resolve(FILE) : hidden;
+    }
+
+    /// Whether a directory belongs to a node.
+    public static boolean isIn(Path folder) {
+        Path file = file(folder);
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && (file.endsWith(NAME) || !holdsStates(folder))) {
+            return true;
+        }
+        try (NativeFolderRoot root = NativeFolderRoot.open(folder)) {
+            return root.marker() != null;
+        } catch (FolderException unreadable) {
+            return false;
+        }
+    }
+
+    /// Whether a folder's directory [#NAME] contains state directories of nodes.
+    public static boolean holdsStates(Path folder) {
+        String[] names = folder.resolve(NAME).toFile().list();
+        return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
+    }
+
+    /// Whether a state directory belongs to another node than a folder's marker names. The stores are not compared,
+    /// because they differ while a key is renewed. False if either cannot be read: the node's start reports that.
+    public static boolean isOfAnotherNode(Path folder, Path state) {
+        try {
+            FolderMarker marker = read(folder).orElse(null);
+            Identity found = Identity.read(state).orElse(null);
+            return marker != null
+                    && found != null
+                    && !(marker.cluster().equals(found.cluster())
+                            && marker.node().equals(found.self().node()));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /// Whether two folders belong to the same cluster.
+    public static boolean isSameCluster(Path one, Path other) throws IOException {
+        Optional<UUID> cluster = read(one).map(FolderMarker::cluster);
+        return cluster.isPresent() && cluster.equals(read(other).map(FolderMarker::cluster));
+    }
+
+    /// @return empty if the folder has no marker
+    /// @throws IOException if the marker cannot be read or parsed
+    public static Optional<FolderMarker> read(Path folder) throws IOException {
+        Path file = file(folder);
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.of(parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8), folder));
+        }
+        try (NativeFolderRoot root = NativeFolderRoot.open(folder)) {
+            Bytes text = root.marker();
+            return text == null ? Optional.empty() : Optional.of(parse(text.toUtf8(), folder));
+        }
+    }
+
+    private static FolderMarker parse(String text, Path folder) throws IOException {
+        Matcher found = FORM.matcher(text);
+        try {
+            if (found.find()) {
+                return new FolderMarker(
+                        UUID.fromString(found.group(1)),
+                        new NodeId(found.group(2)),
+                        new StoreId(found.group(3)),
+                        Optional.ofNullable(found.group(4)).map(String::strip).map(Path::of));
+            }
+        } catch (IllegalArgumentException malformed) {
+            throw damaged(folder);
+        }
+        throw damaged(folder);
+    }
+
+    private static IOException damaged(Path folder) {
+        return new IOException("the marker of the folder " + folder + " is damaged: if the folder is the right one,"
+                + " remove the marker and start again, which tells how to go on: " + removal(folder));
+    }
+
+    /// Whether an open folder has a marker, and no attribute of another store.
+    boolean isOn(FolderRoot folder) throws FolderException {
+        Bytes text = folder.marker();
+        Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
+        return text == null ? folder.isMarked() : found.find() && found.group(3).equals(store.value());
+    }
+
+    /// Whether the folder's state directory still exists.
+    public boolean hasState() throws IOException {
+        return state.isPresent()
+                && Identity.read(state.get())
+                        .filter(identity -> identity.self().store().equals(store))
+                        .isPresent();
+    }
+
+    /// Durable on return. Keeps a copy in the state directory, so that an administrator can restore the marker.
+    void write(DurableFiles files, Path folder, Path state) throws IOException {
+        files.write(copy(state), text());
+        try (NativeFolderRoot root = NativeFolderRoot.open(folder);
+                NativeFolderRoot home = NativeFolderRoot.open(state)) {
+            write(root, home);
+        }
+    }
+
+    /// Durable on return. The file of an older build is removed only when the attribute is durable.
+    void write(FolderRoot folder, FolderRoot state) throws IOException {
+        try {
+            folder.setMarker(text());
+        } catch (FolderException refused) {
+            writeFile(folder, state);
+            return;
+        }
+        RelativePath file = file(folder);
+        Stamp old = folder.stat(file);
+        if (old != null && old.kind() == Kind.FILE) {
+            folder.unlink(file);
+        }
+    }
+
+    private static RelativePath file(FolderRoot folder) throws FolderException {
+        Stamp hidden = folder.stat(FolderRoot.HIDDEN);
+        boolean isDirectory = hidden != null && hidden.kind() == Kind.DIRECTORY;
+        return isDirectory ? FolderRoot.HIDDEN.child(Name.of(FILE)) : FolderRoot.HIDDEN;
+    }
+
+    /// Stages the file and renames it, so that it appears whole.
+    private void writeFile(FolderRoot folder, FolderRoot state) throws IOException {
+        RelativePath file = file(folder);
+        FolderRoot from = file.depth() == 1 ? state : folder;
+        RelativePath staged = (file.depth() == 1 ? RelativePath.ROOT : file.parent()).child(Name.of(STAGED));
+        if (from.stat(staged) != null) {
+            from.unlink(staged);
+        }
+        try (FileHandle handle = from.createExclusive(staged, 0644)) {
+            handle.write(text().buffer(), 0);
+            handle.fsync();
+        }
+        try {
+            from.rename(staged, folder, file, RenameMode.REPLACE);
+        } catch (FolderException refused) {
+            if (refused.errno() != Errno.OTHER_DEVICE) {
+                throw refused;
+            }
+            if (folder.stat(file) != null) {
+                folder.unlink(file);
+            }
+            folder.mkdir(FolderRoot.HIDDEN, 0700);
+            writeFile(folder, state);
+        }
+        folder.fsyncDirectory(file.parent());
+        folder.fsyncDirectory(RelativePath.ROOT);
+    }
+
+    private Bytes text() {
+        return Bytes.utf8("# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
+                + "cluster " + cluster + "\nnode " + node + "\nstore " + store + "\n"
+                + state.map(path -> "state " + path + "\n").orElse(""));
+    }
+
+    public static Path copy(Path state) {
+        return state.resolve(FILE);
+    }
+
+    public static void remove(Path folder) throws IOException {
+        Path file = file(folder);
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.delete(file);
+        } else if (isIn(folder)) {
+            Files.getFileAttributeView(folder, UserDefinedFileAttributeView.class)
+                    .delete("lockstep");
+        }
+    }
+
+    /// The shell command that removes a folder's marker.
+    public static String removal(Path folder) {
+        Path file = file(folder);
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                ? "rm " + file
+                : "setfattr -x user.lockstep " + folder;
+    }
+
+    /// The shell commands that restore a lost marker as a file; the next start moves it into the attribute.
+    /// Without staged files in the state directory, they are in the folder.
+    static String wayBack(Path folder, Path state) {
+        Path hidden = folder.resolve(NAME);
+        return Files.isDirectory(state.resolve("staged"))
+                ? "cp " + copy(state) + " " + hidden
+                : makeDirectory(hidden, state);
+    }
+
+    /// The shell commands that move staged and historic files into a folder that is on another file system now.
+    public static String moveIn(Path folder, Path state) {
+        Path hidden = folder.resolve(NAME);
+        return "rm -f " + hidden + " && " + makeDirectory(hidden, state) + " && mv " + state.resolve("staged") + " "
+                + state.resolve("history") + " " + hidden;
+    }
+
+    private static String makeDirectory(Path hidden, Path state) {
+        return "mkdir -p -m 700 " + hidden + " && cp " + copy(state) + " " + hidden.resolve(FILE);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Caller;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Answers peers that ask who this node is, found a cluster with it, or want to become members. Thread-safe.
+public final class FoundingAnswers implements PeerCalls.Service {
+    public static final String PREFIX = "found.";
+    public static final String WHO = PREFIX + "who";
+    public static final String RECORD = PREFIX + "record";
+
+    private final Peers given;
+    private final LocalStore own;
+    private volatile @Nullable MemberView cluster;
+
+    /// The member list of the running node.
+    interface MemberView {
+        List<Member> list();
+
+        /// Former stores of `node`, which an administrator replaced.
+        Set<StoreId> lostStores(NodeId node);
+    }
+
+    public FoundingAnswers(Peers given, LocalStore own) {
+        this.given = given;
+        this.own = own;
+    }
+
+    public void running(MemberView view) {
+        cluster = view;
+    }
+
+    @Override
+    public Bytes serve(Caller caller, String method, Bytes request) throws IOException {
+        return switch (method) {
+            case WHO -> Bytes.utf8(introduce(request.toUtf8()).encode());
+            case RECORD -> {
+                own.take(FoundingRecord.decode(request.toUtf8()), given);
+                yield Bytes.EMPTY;
+            }
+            default -> throw new IOException("no such call: " + method);
+        };
+    }
+
+    /// The request for a peer's [PeerHello].
+    public static Bytes question(NodeId node, StoreId store) {
+        return Bytes.utf8(node + " " + store);
+    }
+
+    private PeerHello introduce(String question) throws IOException {
+        String[] words = question.split(" ");
+        if (words.length != 2) {
+            throw new IOException("not a question: " + question);
+        }
+        MemberView view = cluster;
+        Optional<Identity> mine = own.identity();
+        if (mine.isEmpty()) {
+            boolean isBlank = own.marker().isEmpty();
+            return introduction(
+                    isBlank ? PeerHello.Membership.BLANK : PeerHello.Membership.MARKED,
+                    Optional.empty(),
+                    List.of(),
+                    0,
+                    false);
+        }
+        Optional<UUID> id = Optional.of(mine.get().cluster());
+        List<Member> current = view == null ? List.of() : view.list();
+        if (view == null || current.isEmpty()) {
+            return introduction(PeerHello.Membership.STARTING, id, mine.get().members(), 0, false);
+        }
+        NodeId asking = new NodeId(words[0]);
+        StoreId store = new StoreId(words[1]);
+        Set<StoreId> lost = view.lostStores(asking);
+        boolean isMember = current.stream().anyMatch(member -> member.node().equals(asking));
+        boolean isReplaced = lost.contains(store);
+        int lostBefore = isReplaced || isMember ? 0 : lost.size();
+        return introduction(PeerHello.Membership.RUNNING, id, current, lostBefore, isReplaced);
+    }
+
+    private PeerHello introduction(
+            PeerHello.Membership membership,
+            Optional<UUID> id,
+            List<Member> members,
+            int lostStores,
+            boolean isReplaced) {
+        return new PeerHello(own.id(), given.toString(), membership, id, members, lostStores, isReplaced);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/// A proposal to found a cluster of these stores. It is in force once each of them has stored it.
+///
+/// @param attempt number of the record among those of its author, the first member
+/// @param members not empty
+public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
+    private static final String ATTEMPT = "attempt ";
+
+    public FoundingRecord {
+        members = List.copyOf(members);
+        if (members.isEmpty()) {
+            throw new IllegalArgumentException("a founding record without members");
+        }
+    }
+
+    public String encode() {
+        return Identity.encode(cluster, members) + ATTEMPT + attempt + "\n";
+    }
+
+    /// @throws IOException if the text is not a founding record
+    public static FoundingRecord decode(String text) throws IOException {
+        try {
+            long attempt = text.lines()
+                    .filter(line -> line.startsWith(ATTEMPT))
+                    .mapToLong(line -> Long.parseLong(line.substring(ATTEMPT.length())))
+                    .findFirst()
+                    .orElse(1);
+            return new FoundingRecord(Identity.cluster(text), attempt, Identity.members(text));
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("not a founding record: " + malformed.getMessage(), malformed);
+        }
+    }
+
+    public Optional<Member> member(StoreId store) {
+        return members.stream().filter(member -> member.store().equals(store)).findFirst();
+    }
+
+    public Peers peers() {
+        SortedMap<NodeId, Address> addresses = new TreeMap<>();
+        members.forEach(member -> addresses.put(member.node(), member.address()));
+        return new Peers(addresses);
+    }
+
+    /// Whether this record replaces `other`, an earlier one of the same author.
+    boolean isNewerThan(FoundingRecord other) {
+        return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
+    }
+}

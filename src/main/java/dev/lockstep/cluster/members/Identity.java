@@ -1,0 +1,151 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.MemberList;
+import dev.lockstep.disk.state.CheckedFile;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.StartRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/// The identity of a store: its cluster and the members that founded it.
+///
+/// @param members      the founding members; for a store that joined later, the other members at that time
+/// @param replacements number of stores that the node lost before this one
+public record Identity(UUID cluster, Member self, List<Member> members, int replacements) {
+    public static final String FILE = "identity";
+
+    private static final String REPLACEMENTS = "replacements ";
+
+    public Identity {
+        members = List.copyOf(members);
+    }
+
+    public boolean isJoiner() {
+        return !members.contains(self);
+    }
+
+    /// The incarnation of a start of this store. It is higher than those of the replaced stores, whose operations
+    /// the cluster remembers.
+    ///
+    /// @param start number of this start, from 1 on
+    public long incarnation(long start) {
+        return ((long) replacements << Integer.SIZE) + start;
+    }
+
+    /// Encodes the founding record: one line for the cluster, then one for each member.
+    static String encode(UUID cluster, List<Member> members) {
+        StringBuilder text = new StringBuilder("cluster " + cluster + "\n");
+        for (Member member : members) {
+            text.append(line(member));
+        }
+        return text.toString();
+    }
+
+    static String line(Member member) {
+        return "member " + member.node() + " " + member.store() + " " + member.address() + "\n";
+    }
+
+    /// @throws IOException if the text is not a founding record
+    static UUID cluster(String record) throws IOException {
+        for (String line : record.lines().toList()) {
+            if (line.startsWith("cluster ")) {
+                return uuid(line.substring("cluster ".length()));
+            }
+        }
+        throw new IOException("no cluster is named");
+    }
+
+    private static UUID uuid(String text) throws IOException {
+        try {
+            return UUID.fromString(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("not a cluster: " + text, malformed);
+        }
+    }
+
+    static List<Member> members(String record) throws IOException {
+        List<Member> members = new ArrayList<>();
+        for (String line : record.lines().toList()) {
+            String[] words = line.split(" ");
+            if (words[0].equals("member") && words.length == 4) {
+                try {
+                    members.add(new Member(new NodeId(words[1]), new StoreId(words[2]), Address.parse(words[3])));
+                } catch (IllegalArgumentException malformed) {
+                    throw new IOException("not a member: " + line, malformed);
+                }
+            }
+        }
+        return members;
+    }
+
+    void write(DurableFiles files, Path state) throws IOException {
+        String text = encode(cluster, members) + "self" + line(self).substring("member".length()) + REPLACEMENTS
+                + replacements + "\n";
+        CheckedFile.write(files, state, FILE, text);
+    }
+
+    /// Checks that the node has state before anything is created: the path may be misspelt, or its disk be mounted
+    /// later.
+    ///
+    /// @throws StartRefused if there is none
+    public static void require(NodeHome home) throws IOException, StartRefused {
+        if (CheckedFile.read(home.state(), FILE).isEmpty()) {
+            throw StartRefused.forNow(
+                    home.node() + " belongs to no cluster yet, as far as " + home.state()
+                            + " says: if that is on a disk of its own, mount it; correct --state or --folder if its state is"
+                            + " elsewhere; else begin a cluster by `lockstep init`, or join one by the command that `lockstep invite` prints on a member");
+        }
+    }
+
+    /// @throws StartRefused if this is the identity of another node
+    public void requireOf(NodeHome home) throws StartRefused {
+        if (!self.node().equals(home.node())) {
+            throw new StartRefused("the state directory " + home.state() + " is that of " + self.node() + ", not of "
+                    + home.node() + ": correct --id or --state");
+        }
+    }
+
+    /// Whether the invitation is known to be for this cluster: its maker is or was a member.
+    public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
+        return MemberList.has(members, invitation.member())
+                || MemberAddresses.open(new DurableFiles(), state)
+                        .book()
+                        .address(invitation.member())
+                        .isPresent();
+    }
+
+    /// @return empty if the state directory is that of no member
+    public static Optional<Identity> read(Path state) throws IOException {
+        Optional<String> text = CheckedFile.read(state, FILE);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        String record = text.get();
+        String selfLine = record.lines()
+                .filter(line -> line.startsWith("self "))
+                .findFirst()
+                .orElse("");
+        List<Member> self = members("member" + selfLine.substring(Math.min(4, selfLine.length())));
+        if (self.size() != 1) {
+            throw new IOException("the file " + state.resolve(FILE) + " does not say whose it is");
+        }
+        return Optional.of(new Identity(cluster(record), self.getFirst(), members(record), replacements(record)));
+    }
+
+    private static int replacements(String record) {
+        return record.lines()
+                .filter(line -> line.startsWith(REPLACEMENTS))
+                .mapToInt(line -> Integer.parseInt(line, REPLACEMENTS.length(), line.length(), 10))
+                .findFirst()
+                .orElse(0);
+    }
+}

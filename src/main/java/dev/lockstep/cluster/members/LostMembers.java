@@ -1,0 +1,91 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
+import dev.lockstep.disk.state.CheckedFile;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.disk.state.StateDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Recovers from the permanent loss of a majority: one remaining node becomes the only member and keeps all its
+/// data. Commits that only the lost members had are lost. A lost member that reappears must not use its old log,
+/// so its store id is recorded here, and in the log as soon as it runs.
+public final class LostMembers {
+    private static final String FILE = "lost-members";
+    private static final Logger log = LoggerFactory.getLogger(LostMembers.class);
+
+    private final Path state;
+    private final List<Member> members;
+
+    private LostMembers(Path state, List<Member> members) {
+        this.state = state;
+        this.members = List.copyOf(members);
+    }
+
+    /// Makes a stopped node the only member.
+    ///
+    /// @return the other members, which are now considered lost
+    /// @throws StartRefused if the node is running or has never been a member
+    public static List<Member> giveUp(NodeHome home) throws IOException, StartRefused {
+        Identity.require(home);
+        JoinTerms terms = JoinTerms.read(home.state());
+        if (terms.duty() != JoinTerms.Duty.SERVER) {
+            throw new StartRefused(terms.refusal(home.node())
+                    .orElse(home.node() + " is a reader and has no vote: do this on one of the servers"));
+        }
+        DurableFiles files = new DurableFiles();
+        try (StateDirectory directory = StateDirectory.open(home, Machine.real(), files)) {
+            Identity identity = Identity.read(home.state()).orElseThrow();
+            List<Member> lost = RatisConsensus.keepOnly(directory.part("raft"), identity.cluster(), identity.self());
+            CheckedFile.write(
+                    files, home.state(), FILE, lost.stream().map(Identity::line).collect(Collectors.joining()));
+            return lost;
+        }
+    }
+
+    static LostMembers read(Path state) throws IOException {
+        return new LostMembers(
+                state, Identity.members(CheckedFile.read(state, FILE).orElse("")));
+    }
+
+    Set<StoreId> of(NodeId node) {
+        return members.stream()
+                .filter(member -> member.node().equals(node))
+                .map(Member::store)
+                .collect(Collectors.toSet());
+    }
+
+    /// Records the lost stores in the log, once.
+    void enter(Members cluster) {
+        if (members.isEmpty()) {
+            return;
+        }
+        Thread.ofVirtual().name("lost-members").start(() -> {
+            try {
+                for (Member lost : members) {
+                    cluster.decide(new Command.PermitReplacement(lost.node(), lost.store()));
+                }
+                Files.deleteIfExists(state.resolve(FILE));
+            } catch (IOException notNow) {
+                log.atWarn()
+                        .addKeyValue("cause", notNow.toString())
+                        .log("lost members could not be recorded in the log; will retry at the next start");
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+}

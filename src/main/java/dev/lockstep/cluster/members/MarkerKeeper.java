@@ -1,0 +1,74 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderRoot;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restores a folder's marker and its directories for staged and historic files, for example after a user has
+/// emptied the folder, or copied another node's over it with its attributes. If another directory has taken the
+/// folder's path, nothing is written. Used by one thread at a time.
+public final class MarkerKeeper {
+    public static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(MarkerKeeper.class);
+
+    private final FolderMarker marker;
+    private final FolderRoot folder;
+    private final FolderRoot state;
+    private final List<RelativePath> directories;
+    private boolean isWarned;
+
+    /// @param state       the state directory, or `folder` if that is on another file system
+    /// @param directories in `state`, parents first
+    public MarkerKeeper(FolderMarker marker, FolderRoot folder, FolderRoot state, List<RelativePath> directories) {
+        this.marker = marker;
+        this.folder = folder;
+        this.state = state;
+        this.directories = directories;
+    }
+
+    /// As [#restore()], but a failure is logged, once until it succeeds again.
+    public void tryToRestore() {
+        try {
+            restore();
+            isWarned = false;
+        } catch (IOException failed) {
+            if (!isWarned) {
+                log.atWarn()
+                        .addKeyValue("cause", failed.getMessage())
+                        .log("the folder's marker could not be checked; will retry");
+            }
+            isWarned = true;
+        }
+    }
+
+    /// Restores missing parts now.
+    public void restore() throws IOException {
+        if (isWhole() || !folder.isInPlace()) {
+            return;
+        }
+        for (RelativePath directory : directories) {
+            if (state.stat(directory) == null) {
+                state.mkdir(directory, 0700);
+            }
+        }
+        if (!marker.isOn(folder)) {
+            marker.write(folder, state);
+            log.atWarn()
+                    .addKeyValue("folder", folder.location())
+                    .log("the folder's marker was missing or replaced, and has been restored");
+        }
+    }
+
+    private boolean isWhole() throws IOException {
+        for (RelativePath directory : directories) {
+            if (state.stat(directory) == null) {
+                return false;
+            }
+        }
+        return marker.isOn(folder);
+    }
+}

@@ -1,0 +1,117 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends requests to the other members. Thread-safe.
+public final class PeerQuestions {
+    /// The call for the status of a member, which every build answers.
+    public static final String REPORT = "overview.report";
+
+    private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
+
+    private final Member self;
+    private final PeerCalls calls;
+    private final Supplier<List<Member>> addressees;
+    private final Supplier<List<Member>> all;
+
+    /// @param addressees the members that the caller cares about: the servers, the voters, or all with the folder
+    public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> addressees, Supplier<List<Member>> all) {
+        this.self = self;
+        this.calls = calls;
+        this.addressees = addressees;
+        this.all = all;
+    }
+
+    public List<NodeId> addressees() {
+        return addressees.get().stream().map(Member::node).toList();
+    }
+
+    /// The other members, including learners.
+    public List<NodeId> others() {
+        return all.get().stream()
+                .map(Member::node)
+                .filter(node -> !node.equals(self.node()))
+                .toList();
+    }
+
+    public CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request, Duration timeout) {
+        try {
+            return calls.call(target(peer), method, request, timeout);
+        } catch (IOException noMember) {
+            return CompletableFuture.failedFuture(noMember);
+        }
+    }
+
+    /// Whether a member reports that it has no uncommitted change.
+    public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
+        Wire.NodeReport report = Messages.decode(
+                Wire.NodeReport.parser(), Futures.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
+        return report.getPending() == 0 && !report.getIsFindingMore();
+    }
+
+    /// See [PeerCalls#carry].
+    public CompletableFuture<Bytes> carry(NodeId peer, String method, Bytes request, Duration silenceMax) {
+        try {
+            return calls.carry(member(peer), method, request, silenceMax);
+        } catch (IOException noMember) {
+            return CompletableFuture.failedFuture(noMember);
+        }
+    }
+
+    /// @throws IOException if one of the two is not a member
+    public Target target(NodeId peer) throws IOException {
+        return Target.of(member(peer));
+    }
+
+    private Member member(NodeId peer) throws IOException {
+        List<Member> members = all.get();
+        // The others refuse calls of a node that is not in their member list yet.
+        if (members.stream().noneMatch(member -> member.store().equals(self.store()))) {
+            throw new IOException(self.node() + " is no member yet");
+        }
+        return members.stream()
+                .filter(member -> member.node().equals(peer))
+                .findFirst()
+                .orElseThrow(() -> new IOException(peer + " is no member"));
+    }
+
+    public Map<NodeId, CompletableFuture<Bytes>> askAll(String method, Bytes request, Duration timeout) {
+        Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
+        for (NodeId peer : addressees()) {
+            if (!peer.equals(self.node())) {
+                asked.put(peer, call(peer, method, request, timeout));
+            }
+        }
+        return asked;
+    }
+
+    /// @return the answers that arrived in time
+    public Map<NodeId, Bytes> answers(String method, Bytes request, Duration timeout) throws InterruptedException {
+        Map<NodeId, Bytes> answers = new TreeMap<>();
+        for (Map.Entry<NodeId, CompletableFuture<Bytes>> one :
+                askAll(method, request, timeout).entrySet()) {
+            try {
+                answers.put(one.getKey(), Futures.get(one.getValue()));
+            } catch (IOException unreachable) {
+                log.atDebug().addKeyValue("peer", one.getKey()).log("no answer");
+            }
+        }
+        return answers;
+    }
+}

@@ -1,0 +1,136 @@
+package dev.lockstep.cluster.members;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.MemberCodec;
+import dev.lockstep.cluster.consensus.MemberList;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Adds an admitted node to the member list: first as a learner, which receives every entry, then as a voter once
+/// its folder is complete, unless it is a reader. Resumes after a restart. One thread runs the rounds.
+public final class Promotion {
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
+    private static final Duration RETRY = Duration.ofMillis(100);
+    /// Remembered, so that members that refuse in turn do not fill the log.
+    private static final int LINES_MAX = 64;
+
+    private final Member self;
+    private final JoinTerms.Duty duty;
+    private final Consensus consensus;
+    private final PeerCalls calls;
+    private final List<Target> known;
+    private final Newcomer folder;
+    private final Consumer<String> tell;
+    private final Set<String> told = new HashSet<>();
+    private volatile boolean hasJoined;
+
+    /// The folder of the node that joins.
+    public interface Newcomer {
+        /// Whether it has every commit up to the end of the catch-up.
+        boolean hasPlacedAll();
+
+        /// Called once that is so, before the node asks for its vote.
+        void joined() throws IOException;
+    }
+
+    /// @param known members to ask while this node's log has no member list
+    public Promotion(
+            Member self,
+            JoinTerms.Duty duty,
+            Consensus consensus,
+            PeerCalls calls,
+            List<Target> known,
+            Newcomer folder,
+            Consumer<String> tell) {
+        this.self = self;
+        this.duty = duty;
+        this.consensus = consensus;
+        this.calls = calls;
+        this.known = List.copyOf(known);
+        this.folder = folder;
+        this.tell = tell;
+    }
+
+    /// Whether this node is a voter, or a learner whose folder has been complete since this start.
+    public boolean hasJoined() {
+        return hasJoined || isIn(consensus.members().voters());
+    }
+
+    /// Takes the next step towards the node's place in the member list.
+    ///
+    /// @return the pause before the next round; empty once the node has that place
+    public Optional<Duration> round() throws InterruptedException {
+        MemberList now = consensus.members();
+        if (isIn(now.voters())) {
+            return Optional.empty();
+        }
+        // Until the log has a member list, this node sees itself as the only member.
+        if (now.logIndex() < 0 || !isIn(now.learners())) {
+            ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER);
+        } else if (!hasJoined) {
+            hasJoined = folder.hasPlacedAll() && joined();
+        } else if (duty.isReader()) {
+            return Optional.empty();
+        } else {
+            ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE);
+        }
+        return Optional.of(RETRY);
+    }
+
+    private boolean joined() {
+        try {
+            folder.joined();
+            return true;
+        } catch (IOException unwritten) {
+            tellOnce("the end of joining cannot be recorded: " + unwritten.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isIn(List<Member> members) {
+        return MemberList.has(members, self.store());
+    }
+
+    /// Asks the members in turn until one succeeds.
+    private void ask(String method) throws InterruptedException {
+        List<Target> asked = new ArrayList<>(known);
+        consensus.members().voters().stream()
+                .filter(voter -> !voter.node().equals(self.node()))
+                .map(Target::of)
+                .forEach(asked::addFirst);
+        Bytes request = Messages.encode(MemberCodec.encode(self).toBuilder()
+                .setReadsFormat(CommandCodec.FORMAT)
+                .setWrites(duty == JoinTerms.Duty.WRITING_READER)
+                .build());
+        for (Target member : asked) {
+            try {
+                Futures.await(calls.call(member, method, request, CHANGE_TIMEOUT), CHANGE_TIMEOUT);
+                return;
+            } catch (IOException notNow) {
+                tellOnce("not admitted by " + member.address() + " yet: " + notNow.getMessage());
+            }
+        }
+    }
+
+    private void tellOnce(String line) {
+        if (told.size() == LINES_MAX) {
+            told.clear();
+        }
+        if (told.add(line)) {
+            tell.accept(line);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package dev.lockstep.cluster.members.setup;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.MemberCodec;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.members.FoundingRecord;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.Invitation;
+import dev.lockstep.cluster.members.LocalStore;
+import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.disk.state.StartRefused;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/// Lets a machine without a state find the cluster of the listed machines, or found it with them. One thread makes the
+/// attempts; any may answer.
+///
+/// If a listed machine is a member, it makes an invitation. A cluster is founded only if all listed machines answer and
+/// none has ever been a member. The first three are the founders. The first writes a [FoundingRecord], and becomes a
+/// member once the other two have stored it; they follow when a member of that cluster answers them.
+///
+/// No second cluster can form beside it: a member stores no record, and a machine that stores one ignores the answers
+/// that it had asked for until then. Others join only while two founders run, so one lost disk never leaves all blank.
+public final class Bootstrap {
+    private static final Duration INVITE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Member self;
+    private final LocalStore own;
+    private final Optional<UUID> markedFor;
+    private final Listed listed;
+    private final SecretCalls calls;
+
+    /// Guarded by this object.
+    private long recordsTaken;
+
+    /// @param text      as it was given; founders must agree on it
+    /// @param addresses finds the addresses anew
+    /// @param isJoinOnly whether this machine takes part in no founding
+    record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly) {
+        Listed(String text, Supplier<List<Address>> addresses) {
+            this(text, addresses, false);
+        }
+
+        /// Differs from the text of every founder if this machine only joins, so that they do not count on it.
+        String introduced() {
+            return isJoinOnly ? text + " --join-only" : text;
+        }
+    }
+
+    /// The result of an attempt.
+    public sealed interface Progress {
+        /// This machine is a founding member.
+        record Founded() implements Progress {}
+
+        record Invited(Address member, Invitation invitation) implements Progress {}
+
+        /// @param reason a line for people
+        record Waiting(String reason) implements Progress {}
+    }
+
+    private record Answer(Target from, Member member, Wire.Introduction told) {}
+
+    /// @param markedFor the cluster that the folder has belonged to, if its state is lost
+    Bootstrap(Member self, LocalStore own, Optional<UUID> markedFor, Listed listed, SecretCalls calls) {
+        this.self = self;
+        this.own = own;
+        this.markedFor = markedFor;
+        this.listed = listed;
+        this.calls = calls;
+    }
+
+    // --- asking ---
+
+    /// Asks the listed machines once, and takes the steps that their answers allow.
+    ///
+    /// @throws StartRefused if the folder belongs to another cluster than theirs
+    public Progress attempt() throws IOException, StartRefused, InterruptedException {
+        long recordsBefore = recordsTaken();
+        Map<StoreId, Answer> answers = new LinkedHashMap<>();
+        List<String> silent = new ArrayList<>();
+        for (Address address : listed.addresses().get()) {
+            try {
+                Answer answer = meet(address);
+                answers.putIfAbsent(answer.member().store(), answer);
+            } catch (IOException unanswered) {
+                silent.add(String.valueOf(unanswered.getMessage()));
+            }
+        }
+        List<Answer> all = List.copyOf(answers.values());
+        List<Answer> members =
+                all.stream().filter(one -> !one.told().getCluster().isEmpty()).toList();
+        if (!members.isEmpty()) {
+            return enter(members, recordsBefore);
+        }
+        if (listed.isJoinOnly()) {
+            silent.addFirst("waiting for a member among " + listed.text());
+            return new Progress.Waiting(String.join("; ", silent));
+        }
+        if (!silent.isEmpty()) {
+            return new Progress.Waiting(
+                    "waiting for a member, or for all machines to found a cluster: " + String.join("; ", silent));
+        }
+        Optional<String> obstacle = obstacle(all);
+        return obstacle.isPresent()
+                ? new Progress.Waiting(obstacle.get())
+                : found(all.subList(0, Seats.VOTERS), recordsBefore);
+    }
+
+    private Answer meet(Address address) throws IOException, InterruptedException {
+        Target peer = address.equals(self.address()) ? Target.of(self) : calls.find(address);
+        if (peer.store().equals(Optional.of(self.store()))) {
+            return new Answer(peer, self, introduction());
+        }
+        Wire.Introduction told = Messages.decode(
+                Wire.Introduction.parser(), calls.call(peer, SecretCalls.MEET, Bytes.EMPTY, SecretCalls.TIMEOUT));
+        return new Answer(peer, MemberCodec.decode(told.getSelf()), told);
+    }
+
+    // --- a cluster exists ---
+
+    private Progress enter(List<Answer> members, long recordsBefore)
+            throws IOException, StartRefused, InterruptedException {
+        UUID cluster = UUID.fromString(members.getFirst().told().getCluster());
+        for (Answer other : members) {
+            if (!other.told().getCluster().equals(cluster.toString())) {
+                throw new StartRefused(members.getFirst().member().node() + " and "
+                        + other.member().node() + " are members of different clusters: correct --with");
+            }
+        }
+        if (markedFor.isPresent() && !markedFor.get().equals(cluster)) {
+            throw new StartRefused("the folder has belonged to cluster " + markedFor.get() + ", but " + listed.text()
+                    + " run cluster " + cluster + ": correct --folder or --with");
+        }
+        for (Answer member : members) {
+            List<Member> founders = MemberCodec.decode(member.told().getFoundersList());
+            if (founders.stream().anyMatch(one -> one.store().equals(self.store()))) {
+                return become(new FoundingRecord(cluster, 1, founders), recordsBefore);
+            }
+        }
+        return invitation(members);
+    }
+
+    private Progress invitation(List<Answer> members) throws InterruptedException {
+        List<String> refusals = new ArrayList<>();
+        Bytes request = Messages.encode(MemberCodec.encode(self));
+        for (Answer member : members) {
+            try {
+                Bytes token = calls.call(member.from(), SecretCalls.INVITE, request, INVITE_TIMEOUT);
+                return new Progress.Invited(member.from().address(), Invitation.parse(token.toUtf8()));
+            } catch (IOException refused) {
+                refusals.add(String.valueOf(refused.getMessage()));
+            }
+        }
+        return new Progress.Waiting("not admitted yet: " + String.join("; ", refusals));
+    }
+
+    // --- founding ---
+
+    private Optional<String> obstacle(List<Answer> all) {
+        for (Answer one : all) {
+            String name = one.member().node().value();
+            if (one.told().getWasMember()) {
+                return Optional.of("no member answers, and the folder of " + name + " has belonged to a cluster: bring"
+                        + " back a member; to found a new cluster instead, remove the marker of that folder, see"
+                        + " docs/up.md");
+            }
+            if (!one.told().getListed().equals(listed.text())) {
+                return Optional.of("waiting: " + name + " was given --with "
+                        + one.told().getListed() + ", this machine " + listed.text() + "; give all the same");
+            }
+            if (all.stream()
+                            .filter(other ->
+                                    other.member().node().equals(one.member().node()))
+                            .count()
+                    > 1) {
+                return Optional.of("waiting: two machines are called " + name + "; give one another name with --id");
+            }
+        }
+        return Optional.of("waiting: no member answers, and " + listed.text() + " are fewer than the " + Seats.VOTERS
+                        + " machines that found a cluster; for a smaller one begin with `lockstep init`")
+                .filter(_ -> all.size() < Seats.VOTERS);
+    }
+
+    private Progress found(List<Answer> founders, long recordsBefore) throws IOException, InterruptedException {
+        Member author = founders.getFirst().member();
+        if (!author.equals(self)) {
+            return new Progress.Waiting("waiting for " + author.node() + " to found the cluster");
+        }
+        List<Member> members = founders.stream().map(Answer::member).toList();
+        FoundingRecord record = own.record()
+                .filter(held -> held.members().equals(members))
+                .orElseGet(() -> new FoundingRecord(UUID.randomUUID(), 1, members));
+        own.take(record, record.peers());
+        for (Answer other : founders.subList(1, founders.size())) {
+            try {
+                var _ = calls.call(other.from(), SecretCalls.RECORD, Bytes.utf8(record.encode()), SecretCalls.TIMEOUT);
+            } catch (IOException refused) {
+                return new Progress.Waiting("waiting to found the cluster: " + refused.getMessage());
+            }
+        }
+        return become(record, recordsBefore);
+    }
+
+    private synchronized Progress become(FoundingRecord record, long recordsBefore) throws IOException {
+        if (recordsTaken != recordsBefore) {
+            return new Progress.Waiting("founding the cluster");
+        }
+        own.take(record, record.peers());
+        own.become(new Identity(record.cluster(), record.member(self.store()).orElseThrow(), record.members(), 0));
+        return new Progress.Founded();
+    }
+
+    private synchronized long recordsTaken() {
+        return recordsTaken;
+    }
+
+    // --- answering ---
+
+    /// See [SecretCalls.Answers].
+    synchronized Bytes answer(StoreId caller, String method, Bytes request) throws IOException {
+        return switch (method) {
+            case SecretCalls.MEET -> Messages.encode(introduction());
+            case SecretCalls.RECORD -> {
+                FoundingRecord record = FoundingRecord.decode(request.toUtf8());
+                own.take(record, record.peers());
+                recordsTaken++;
+                yield Bytes.EMPTY;
+            }
+            default -> throw new IOException(self.node() + " is starting");
+        };
+    }
+
+    private Wire.Introduction introduction() {
+        return own.identity()
+                .map(member -> introduction(self, member))
+                .orElseGet(() -> Wire.Introduction.newBuilder()
+                        .setSelf(MemberCodec.encode(self))
+                        .setListed(listed.introduced())
+                        .setWasMember(markedFor.isPresent())
+                        .build());
+    }
+
+    /// That of a member.
+    static Wire.Introduction introduction(Member self, Identity identity) {
+        return Wire.Introduction.newBuilder()
+                .setSelf(MemberCodec.encode(self))
+                .setCluster(identity.cluster().toString())
+                .addAllFounders(MemberCodec.encode(identity.isJoiner() ? List.of() : identity.members()))
+                .build();
+    }
+}

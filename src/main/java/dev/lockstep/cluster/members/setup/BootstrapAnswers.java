@@ -1,0 +1,40 @@
+package dev.lockstep.cluster.members.setup;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.MemberCodec;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.members.Departure;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.Members;
+import java.io.IOException;
+import java.util.Optional;
+
+/// A member's answers to the [Bootstrap] of other machines: whoever knows the secret gets an invitation. Thread-safe.
+///
+/// @param self with its present address
+public record BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
+    public static final String PREFIX = SecretCalls.PREFIX;
+
+    /// The service for [#PREFIX].
+    public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
+        return secret.map(known -> new SecretCalls(self.store(), known, calls).serving(this::answer))
+                .orElse((_, _, _) -> {
+                    throw new IOException(self.node() + " has no secret: run `lockstep up` there, too");
+                });
+    }
+
+    private Bytes answer(StoreId caller, String method, Bytes request) throws IOException, InterruptedException {
+        return switch (method) {
+            case SecretCalls.MEET -> Messages.encode(Bootstrap.introduction(self, identity));
+            case SecretCalls.INVITE -> {
+                members.vacate(MemberCodec.decode(Messages.decode(Wire.Member.parser(), request)), survey);
+                yield Bytes.utf8(members.invitation().toString());
+            }
+            default -> throw new IOException(self.node() + " belongs to cluster " + identity.cluster());
+        };
+    }
+}

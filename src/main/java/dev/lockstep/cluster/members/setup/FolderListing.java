@@ -1,0 +1,90 @@
+package dev.lockstep.cluster.members.setup;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Lists every entry of a folder without recording anything.
+final class FolderListing {
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    private final FolderRoot folder;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+
+    FolderListing(FolderRoot folder) {
+        this.folder = folder;
+    }
+
+    @FunctionalInterface
+    interface Taker {
+        void take(RelativePath path, Wire.Content content) throws IOException, InterruptedException;
+    }
+
+    /// Directories come before their entries. Skips files that vanish during the listing, FIFOs, sockets, devices
+    /// and the marker.
+    void forEach(Taker taker) throws IOException, InterruptedException {
+        Deque<RelativePath> directories = new ArrayDeque<>();
+        directories.add(RelativePath.ROOT);
+        while (!directories.isEmpty()) {
+            RelativePath directory = directories.pop();
+            for (DirectoryItem item : folder.list(directory)) {
+                boolean isMarker = directory.isRoot() && item.rawName().toUtf8().equals(FolderMarker.NAME);
+                if (item.isNameable() && !isMarker) {
+                    RelativePath path = directory.child(item.name());
+                    Stamp stamp = folder.stat(path);
+                    Wire.Content content = stamp == null ? null : content(path, stamp);
+                    if (content != null) {
+                        taker.take(path, content);
+                        if (content.hasDirectory()) {
+                            directories.push(path);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private Wire.@org.jspecify.annotations.Nullable Content content(RelativePath path, Stamp stamp)
+            throws FolderException {
+        return switch (stamp.kind()) {
+            case FILE -> {
+                ByteString digest = Messages.share(digest(path).bytes());
+                yield Wire.Content.newBuilder()
+                        .setFile(Wire.File.newBuilder().setDigest(digest).setSizeBytes(stamp.sizeBytes()))
+                        .build();
+            }
+            case DIRECTORY ->
+                Wire.Content.newBuilder().setDirectory(ByteString.EMPTY).build();
+            case SYMLINK ->
+                Wire.Content.newBuilder()
+                        .setLinkTarget(Messages.share(folder.readlink(path)))
+                        .build();
+            case SPECIAL -> null;
+        };
+    }
+
+    private Digest digest(RelativePath path) throws FolderException {
+        MessageDigest digester = Digest.digester();
+        try (FileHandle file = folder.openRead(path)) {
+            long offset = 0;
+            for (int read = file.read(buffer.clear(), offset); read >= 0; read = file.read(buffer.clear(), offset)) {
+                digester.update(buffer.flip());
+                offset += read;
+            }
+        }
+        return Digest.finish(digester);
+    }
+}

@@ -1,0 +1,322 @@
+package dev.lockstep.cluster.members.setup;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.cluster.members.FoundingAnswers;
+import dev.lockstep.cluster.members.FoundingRecord;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.LocalStore;
+import dev.lockstep.cluster.members.PeerHello;
+import dev.lockstep.cluster.members.Peers;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.StartRefused;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Finds the cluster that this store belongs to, or founds one. After a kill at any point, the same command
+/// resumes. One thread.
+///
+/// Every listed node makes a random store id durable. The node with the lowest id writes a [FoundingRecord] of all
+/// of them and sends it to every listed node. Once all have stored the record, it is in force: its author becomes
+/// a member, and the others follow when they see that. A record that is not in force can be replaced, but members
+/// refuse a new one. So two records can never both have members: the second would need the consent of every store.
+public final class Founding {
+    private static final Duration CALL_TIMEOUT = Duration.ofMillis(800);
+    private static final long PAUSE_MILLIS = 100;
+
+    private final NodeHome home;
+    private final Peers given;
+    private final LocalStore own;
+    private final PeerCalls calls;
+    private final Consumer<String> tell;
+    private String lastTold = "";
+
+    /// @param tell prints a line on the terminal
+    public Founding(NodeHome home, Peers given, LocalStore own, PeerCalls calls, Consumer<String> tell) {
+        this.home = home;
+        this.given = given;
+        this.own = own;
+        this.calls = calls;
+        this.tell = tell;
+    }
+
+    /// Retries without a time limit.
+    ///
+    /// @throws StartRefused if this state directory and folder must not be used to start the node
+    public Identity identify() throws IOException, StartRefused, InterruptedException {
+        while (true) {
+            Optional<Identity> found = attempt();
+            if (found.isPresent()) {
+                return found.get();
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    /// Asks every peer once and completes the steps that their answers allow.
+    ///
+    /// @return empty if other nodes are missing; their names were printed
+    public Optional<Identity> attempt() throws IOException, StartRefused, InterruptedException {
+        Map<NodeId, PeerHello> peers = askAll();
+        Optional<Identity> known = own.identity();
+        if (known.isPresent()) {
+            requireStillMember(known.get(), peers);
+            return Optional.of(own.become(known.get()));
+        }
+        Optional<Identity> member = membership(peers);
+        if (member.isEmpty() && peers.values().stream().noneMatch(PeerHello::isFounded)) {
+            member = own.marker().isPresent() ? waitForCluster(own.marker().get(), peers) : found(peers);
+        }
+        return member.isPresent() ? Optional.of(own.become(member.get())) : Optional.empty();
+    }
+
+    // --- asking ---
+
+    private Map<NodeId, PeerHello> askAll() throws InterruptedException {
+        Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
+        Bytes question = FoundingAnswers.question(home.node(), own.id());
+        given.addresses().forEach((node, address) -> {
+            if (!node.equals(home.node())) {
+                asked.put(node, calls.call(Target.at(address), FoundingAnswers.WHO, question, CALL_TIMEOUT));
+            }
+        });
+        Map<NodeId, PeerHello> answers = new TreeMap<>();
+        for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
+            try {
+                answers.put(
+                        one.getKey(),
+                        PeerHello.decode(Futures.await(one.getValue(), CALL_TIMEOUT.multipliedBy(2))
+                                .toUtf8()));
+            } catch (IOException unreachable) {
+                // It is missing among the answers and reported as such.
+            }
+        }
+        return answers;
+    }
+
+    // --- the cluster exists ---
+
+    private void requireStillMember(Identity mine, Map<NodeId, PeerHello> peers) throws StartRefused {
+        List<String> strangers = new ArrayList<>();
+        for (Map.Entry<NodeId, PeerHello> peer : peers.entrySet()) {
+            if (peer.getValue().isReplaced()) {
+                throw replacedRefusal();
+            }
+            if (peer.getValue()
+                    .cluster()
+                    .filter(id -> !id.equals(mine.cluster()))
+                    .isPresent()) {
+                strangers.add(peer.getKey() + " at " + given.addresses().get(peer.getKey()));
+            }
+        }
+        String line = strangers + " run another cluster than the one that the state directory " + home.state()
+                + " belongs to, " + mine.cluster() + ": correct --peers or --state";
+        // A single misconfigured node must not prevent the others from starting.
+        if (2 * strangers.size() > given.addresses().size() - 1) {
+            throw new StartRefused(line);
+        }
+        if (!strangers.isEmpty()) {
+            tellOnce(line);
+        }
+    }
+
+    private StartRefused replacedRefusal() {
+        return new StartRefused("the store of " + home.node() + " was replaced (lockstep members replace): to"
+                + " come back, start with an empty state directory instead of " + home.state());
+    }
+
+    /// @return empty if no running peer knows the members
+    private Optional<Identity> membership(Map<NodeId, PeerHello> peers) throws StartRefused {
+        List<PeerHello> founded =
+                peers.values().stream().filter(PeerHello::isFounded).toList();
+        Set<UUID> clusters = founded.stream()
+                .flatMap(peer -> peer.cluster().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (clusters.size() > 1) {
+            throw new StartRefused(
+                    "the peers of " + home.node() + " run different clusters, " + clusters + ": correct --peers");
+        }
+        for (UUID cluster : clusters) {
+            requireMarkerOf(cluster);
+            Optional<Identity> member = membership(cluster, founded);
+            if (member.isPresent()) {
+                return member;
+            }
+            for (PeerHello peer : founded) {
+                refuseStranger(peer);
+            }
+            tellOnce("waiting for the running cluster " + cluster + " to say whether this node is its member");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Identity> membership(UUID cluster, List<PeerHello> founded) throws StartRefused {
+        for (PeerHello peer : founded) {
+            Optional<Member> self = peer.member(own.id());
+            // A marker without a state directory means that the state was lost, whatever its store id was.
+            if (self.isPresent() && own.marker().isEmpty()) {
+                requireNamed(self.get());
+                return Optional.of(new Identity(cluster, self.get(), peer.members(), 0));
+            }
+            if (peer.mayJoin()) {
+                Member joiner = new Member(home.node(), own.id(), given.of(home.node()));
+                return Optional.of(new Identity(cluster, joiner, List.of(), lostStores(founded)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void requireMarkerOf(UUID cluster) throws StartRefused {
+        if (own.marker().isPresent() && !own.marker().get().cluster().equals(cluster)) {
+            throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
+                    + own.marker().get().cluster() + ", but the peers run cluster " + cluster
+                    + ": correct --folder or --peers");
+        }
+    }
+
+    private void requireNamed(Member self) throws StartRefused {
+        if (!self.node().equals(home.node())) {
+            throw new StartRefused("the state directory " + home.state() + " is that of " + self.node() + ", not of "
+                    + home.node() + ": correct --id or --state");
+        }
+    }
+
+    /// A peer whose log is not running yet may have an old member list.
+    private void refuseStranger(PeerHello peer) throws StartRefused {
+        if (peer.membership() != PeerHello.Membership.RUNNING) {
+            return;
+        }
+        if (peer.isReplaced()) {
+            throw replacedRefusal();
+        }
+        if (peer.member(home.node()).isEmpty()) {
+            throw new StartRefused("the peers run a cluster without " + home.node() + ", its members are "
+                    + peer.members().stream()
+                            .map(member -> member.node().value())
+                            .toList()
+                    + ": correct --id or --peers");
+        }
+        throw lostState("its peers run a cluster that knows " + home.node() + " by the store it had");
+    }
+
+    private StartRefused lostState(String why) {
+        return new StartRefused(home.node() + " has no state in " + home.state() + ", but " + why
+                + "; if its disk was lost, run on a living node: lockstep members replace " + home.node());
+    }
+
+    /// The highest number counts: a peer that lags behind knows of fewer.
+    private static int lostStores(List<PeerHello> peers) {
+        return peers.stream().mapToInt(PeerHello::lostStores).max().orElse(0);
+    }
+
+    private Optional<Identity> waitForCluster(FolderMarker marker, Map<NodeId, PeerHello> peers) throws StartRefused {
+        if (peers.size() == given.addresses().size() - 1) {
+            throw lostState("its folder belongs to cluster " + marker.cluster() + ", which none of its peers runs;"
+                    + " to found a new cluster with the files that are there, remove the markers: "
+                    + FolderMarker.removal(home.folder()));
+        }
+        tellOnce("waiting for " + missing(peers) + ": the folder " + home.folder() + " belongs to cluster "
+                + marker.cluster() + ", the state directory " + home.state() + " is empty");
+        return Optional.empty();
+    }
+
+    // --- founding ---
+
+    private Optional<Identity> found(Map<NodeId, PeerHello> peers) throws IOException, InterruptedException {
+        for (Map.Entry<NodeId, PeerHello> peer : peers.entrySet()) {
+            if (peer.getValue().membership() == PeerHello.Membership.MARKED) {
+                tellOnce("waiting for " + peer.getKey() + ": its folder belongs to a cluster already, see there");
+                return Optional.empty();
+            }
+            if (!peer.getValue().peers().equals(given.toString())) {
+                tellOnce("waiting: " + peer.getKey() + " was given --peers "
+                        + peer.getValue().peers() + ", this node " + given
+                        + "; give every node the same");
+                return Optional.empty();
+            }
+        }
+        if (peers.size() < given.addresses().size() - 1) {
+            tellOnce("waiting for " + missing(peers) + " to found the cluster");
+            return Optional.empty();
+        }
+        NodeId author = given.addresses().firstKey();
+        if (!author.equals(home.node())) {
+            tellOnce("waiting for " + author + " to found the cluster");
+            return Optional.empty();
+        }
+        return handOut(record(peers));
+    }
+
+    /// The stored record, or a new one if the members have changed.
+    private FoundingRecord record(Map<NodeId, PeerHello> peers) throws IOException {
+        List<Member> members = new ArrayList<>();
+        given.addresses().forEach((node, address) -> {
+            PeerHello peer = peers.get(node);
+            StoreId store = peer == null ? own.id() : peer.store();
+            members.add(new Member(node, store, address));
+        });
+        Optional<FoundingRecord> held = own.record();
+        if (held.isPresent() && held.get().members().equals(members)) {
+            return held.get();
+        }
+        long attempt = held.map(FoundingRecord::attempt).orElse(0L) + 1;
+        FoundingRecord made = new FoundingRecord(UUID.randomUUID(), attempt, members);
+        own.take(made, given);
+        return made;
+    }
+
+    private Optional<Identity> handOut(FoundingRecord record) throws InterruptedException {
+        boolean isHeldByAll = true;
+        for (Member member : record.members()) {
+            if (!member.node().equals(home.node())) {
+                isHeldByAll &= handOut(record, member);
+            }
+        }
+        Member self = record.member(own.id()).orElseThrow();
+        return isHeldByAll ? Optional.of(new Identity(record.cluster(), self, record.members(), 0)) : Optional.empty();
+    }
+
+    private boolean handOut(FoundingRecord record, Member to) throws InterruptedException {
+        try {
+            Futures.await(
+                    calls.call(
+                            Target.at(to.address()), FoundingAnswers.RECORD, Bytes.utf8(record.encode()), CALL_TIMEOUT),
+                    CALL_TIMEOUT.multipliedBy(2));
+            return true;
+        } catch (IOException refused) {
+            tellOnce("waiting for " + to.node() + " to take the founding record: " + refused.getMessage());
+            return false;
+        }
+    }
+
+    private Set<NodeId> missing(Map<NodeId, PeerHello> peers) {
+        Set<NodeId> missing = new TreeSet<>(given.addresses().keySet());
+        missing.remove(home.node());
+        missing.removeAll(peers.keySet());
+        return missing;
+    }
+
+    private void tellOnce(String line) {
+        if (!line.equals(lastTold)) {
+            lastTold = line;
+            tell.accept(line);
+        }
+    }
+}

@@ -1,0 +1,336 @@
+package dev.lockstep.cluster.members.setup;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.MemberCodec;
+import dev.lockstep.cluster.consensus.NodeKey;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.cluster.members.FoundingRecord;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.Invitation;
+import dev.lockstep.cluster.members.JoinAnswers;
+import dev.lockstep.cluster.members.JoinTerms;
+import dev.lockstep.cluster.members.KeyFile;
+import dev.lockstep.cluster.members.LocalStore;
+import dev.lockstep.cluster.members.OwnAddress;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.disk.state.StateDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongConsumer;
+
+/// Makes a node of this machine a member of a cluster, either a new one or the one that invited it:
+///
+/// 1. `Members.invite` commits the digest of a token, which admits one node within an hour.
+/// 2. [Invited#plan] compares the folder with the catalog, and changes nothing.
+/// 3. [JoinAnswers] checks token, name and format, calls the new node back, and commits the admission of its key.
+/// 4. The node is started as usual. `Promotion` makes it a learner, and a voter once it has caught up and placed all.
+///
+/// Its own files are replicated; one that differs from the cluster's becomes a conflict copy, unless the [JoinTerms]
+/// give either side precedence. Durable on return. One thread, except for [#undo()].
+public final class Joining implements AutoCloseable {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final int SHOWN_AT_ONCE = 500;
+    private static final int EXAMPLES_MAX = 5;
+    private static final Bytes RULES = RelativePath.ROOT.child(IgnoreRules.FILE).toBytes();
+
+    private final NodeHome home;
+    private final Address address;
+    private final Address bound;
+    private final NewDirectories made;
+    private final StateDirectory directory;
+    private final LocalStore own;
+    private final NodeKey key;
+    /// The cluster that the folder's marker names.
+    private final Optional<UUID> markedFor;
+
+    private boolean isClosed;
+
+    /// @param address at which the other members will reach this node
+    /// @param bound   of its socket
+    /// @throws StartRefused if the state directory or the folder already belongs to a cluster
+    public Joining(NodeHome home, Address address, Address bound) throws IOException, StartRefused {
+        DurableFiles files = new DurableFiles();
+        this.home = home;
+        this.address = address;
+        this.bound = bound;
+        this.made = new NewDirectories(home);
+        try {
+            this.directory = StateDirectory.open(home, Machine.real(), files);
+        } catch (IOException | StartRefused refused) {
+            made.remove();
+            throw refused;
+        }
+        try {
+            this.key = KeyFile.readOrMake(files, home.state());
+            Optional<FolderMarker> marker = FolderMarker.read(home.folder());
+            this.markedFor = marker.map(FolderMarker::cluster);
+            // If its state directory was removed, the folder can join again.
+            boolean isOwned = marker.isPresent() && marker.get().hasState();
+            this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
+            requireBlank();
+        } catch (IOException | StartRefused refused) {
+            directory.close();
+            made.remove();
+            throw refused;
+        }
+    }
+
+    private void requireBlank() throws StartRefused {
+        if (own.identity().isPresent()) {
+            throw new StartRefused(home.node() + " belongs to cluster "
+                    + own.identity().get().cluster()
+                    + " already: start it (systemctl start lockstep, or lockstep node); if it was removed there"
+                    + " and is to join anew, first: rm -r " + home.state());
+        }
+        if (own.marker().isPresent()) {
+            throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
+                    + own.marker().get().cluster() + ", with the state directory "
+                    + own.marker().get().state().orElseThrow()
+                    + ": name that by --state; or, if the folder is a copy, first: "
+                    + FolderMarker.removal(home.folder()));
+        }
+    }
+
+    private Member self() {
+        return new Member(home.node(), key.store(), address);
+    }
+
+    /// Founds a cluster with this node as its only member.
+    public void found() throws IOException {
+        JoinTerms.USUAL.write(home);
+        UUID cluster = UUID.randomUUID();
+        List<Member> members = List.of(self());
+        FoundingRecord record = new FoundingRecord(cluster, 1, members);
+        own.take(record, record.peers());
+        own.become(new Identity(cluster, self(), members, 0));
+    }
+
+    /// Undoes [#found()] after this object was closed, for a node that could not start. Such a node has placed or
+    /// moved no file, so its state directory contains nothing of the user.
+    public void takeBack() throws IOException {
+        FolderMarker.remove(home.folder());
+        made.remove();
+    }
+
+    /// A [Bootstrap] on the port of this node, which is free again once this is closed.
+    public record Search(Bootstrap bootstrap, PeerCalls port) implements AutoCloseable {
+        @Override
+        public void close() {
+            port.close();
+        }
+    }
+
+    /// Begins to answer the listed machines, and to look for their cluster.
+    ///
+    /// @param isJoinOnly whether to take part in no founding
+    public Search search(Seeds seeds, Secret secret, boolean isJoinOnly) throws IOException {
+        PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
+        SecretCalls calls = new SecretCalls(key.store(), secret, port);
+        Bootstrap.Listed listed = new Bootstrap.Listed(seeds.toString(), () -> seeds.resolve(address), isJoinOnly);
+        Bootstrap bootstrap = new Bootstrap(self(), own, markedFor, listed, calls);
+        port.serve(SecretCalls.PREFIX, calls.serving(bootstrap::answer));
+        port.listen();
+        return new Search(bootstrap, port);
+    }
+
+    /// The connection to the member that invited this node.
+    public final class Invited implements AutoCloseable {
+        private final PeerPort port =
+                new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
+        private final Target member;
+        private final Bytes secret;
+        /// Until [#plan] shows otherwise: every member that answers a [Bootstrap] knows them.
+        private boolean knowsDuties = true;
+
+        private Invited(Address inviter, Invitation invitation) throws IOException {
+            this.member = new Target(Optional.of(invitation.member()), inviter);
+            this.secret = invitation.secret();
+            port.serve(JoinAnswers.HERE, (caller, method, request) -> Bytes.EMPTY);
+            port.listen();
+        }
+
+        private Bytes ask(String method, Bytes request) throws IOException, InterruptedException {
+            try {
+                return Futures.await(port.call(member, method, request, CALL_TIMEOUT), CALL_TIMEOUT.plusSeconds(1));
+            } catch (IOException failed) {
+                if (failed.getCause() instanceof ExecutionException refused
+                        && refused.getCause() instanceof PeerCalls.Ended) {
+                    throw new IOException(
+                            "no node listens at " + member.address()
+                                    + ": check the address, and that the node runs there",
+                            failed);
+                }
+                throw failed;
+            }
+        }
+
+        /// Compares the folder with the cluster's catalog. Changes nothing.
+        ///
+        /// @param progress receives the number of entries compared so far
+        public JoinPlan plan(LongConsumer progress) throws IOException, InterruptedException {
+            Comparison comparison = new Comparison(progress);
+            try (NativeFolderRoot folder = NativeFolderRoot.open(home.folder())) {
+                new FolderListing(folder).forEach((path, content) -> {
+                    comparison.shown.add(Wire.PlanRequest.Shown.newBuilder()
+                            .setPath(Messages.share(path.toBytes()))
+                            .setContent(content)
+                            .build());
+                    if (comparison.shown.size() == SHOWN_AT_ONCE) {
+                        comparison.compare();
+                    }
+                });
+            }
+            comparison.compare();
+            return comparison.plan();
+        }
+
+        private final class Comparison {
+            private final LongConsumer progress;
+            private final List<Wire.PlanRequest.Shown> shown = new ArrayList<>();
+            private final List<String> examples = new ArrayList<>();
+            private final Map<Wire.PlanAnswer.Found, Long> counts = new EnumMap<>(Wire.PlanAnswer.Found.class);
+            private long entries;
+            private long compared;
+            private boolean mayIgnoreMore;
+
+            private Comparison(LongConsumer progress) {
+                this.progress = progress;
+            }
+
+            private void compare() throws IOException, InterruptedException {
+                Wire.PlanRequest request = Wire.PlanRequest.newBuilder()
+                        .setSecret(Messages.share(secret))
+                        .addAllEntries(shown)
+                        .setKnowsIgnored(true)
+                        .build();
+                Wire.PlanAnswer answer =
+                        Messages.decode(Wire.PlanAnswer.parser(), ask(JoinAnswers.PLAN, Messages.encode(request)));
+                for (int i = 0; i < Math.min(shown.size(), answer.getFoundCount()); i++) {
+                    Wire.PlanAnswer.Found found = answer.getFound(i);
+                    counts.merge(found, 1L, Long::sum);
+                    mayIgnoreMore |= found != Wire.PlanAnswer.Found.SAME
+                            && Messages.copy(shown.get(i).getPath()).equals(RULES);
+                    if (found == Wire.PlanAnswer.Found.DIFFERENT && examples.size() < EXAMPLES_MAX) {
+                        examples.add(dev.lockstep.base.model.Escaped.of(
+                                Messages.copy(shown.get(i).getPath())));
+                    }
+                }
+                mayIgnoreMore |= !answer.getHasRules();
+                entries = answer.getEntries();
+                knowsDuties = answer.getKnowsDuties();
+                compared += shown.size();
+                shown.clear();
+                progress.accept(compared);
+            }
+
+            private JoinPlan plan() {
+                long same = counts.getOrDefault(Wire.PlanAnswer.Found.SAME, 0L);
+                long different = counts.getOrDefault(Wire.PlanAnswer.Found.DIFFERENT, 0L);
+                return new JoinPlan(
+                        same,
+                        counts.getOrDefault(Wire.PlanAnswer.Found.ABSENT, 0L),
+                        different,
+                        Math.max(0, entries - same - different),
+                        counts.getOrDefault(Wire.PlanAnswer.Found.IGNORED, 0L),
+                        mayIgnoreMore,
+                        examples);
+            }
+        }
+
+        /// Becomes a member, which uses up the invitation. With a token from a person, call [#plan] first.
+        ///
+        /// @param isGuessed whether nobody has named the address of this node
+        /// @return the address at which the member has reached this node
+        public Address join(JoinTerms terms, boolean isGuessed) throws IOException, InterruptedException {
+            if (terms.duty() != JoinTerms.Duty.SERVER && !knowsDuties) {
+                throw new IOException("the version of Lockstep at " + member.address()
+                        + " knows neither witnesses nor readers: upgrade that server first");
+            }
+            terms.write(home);
+            Wire.AdmitRequest request = Wire.AdmitRequest.newBuilder()
+                    .setSecret(Messages.share(secret))
+                    .setNode(home.node().value())
+                    .setAddress(address.toString())
+                    .setIsAddressGuessed(isGuessed)
+                    .setReadsFormat(CommandCodec.FORMAT)
+                    .setIsWitness(terms.isWitness())
+                    .setIsReader(terms.duty().isReader())
+                    .build();
+            Wire.AdmitAnswer answer =
+                    Messages.decode(Wire.AdmitAnswer.parser(), ask(JoinAnswers.ADMIT, Messages.encode(request)));
+            UUID cluster = UUID.fromString(answer.getCluster());
+            Address reached = answer.getAddress().isEmpty() ? address : Address.parse(answer.getAddress());
+            Member admitted = new Member(home.node(), key.store(), reached);
+            own.become(new Identity(
+                    cluster, admitted, MemberCodec.decode(answer.getMembersList()), answer.getLostStores()));
+            return reached;
+        }
+
+        @Override
+        public void close() {
+            port.close();
+        }
+    }
+
+    /// Connects to the member that made the invitation and refuses any other.
+    ///
+    /// @throws InvalidConfiguration if that member could not call back
+    public Invited ask(Address member, Invitation invitation) throws IOException, InvalidConfiguration {
+        OwnAddress.requireReachable(address, member);
+        return new Invited(member, invitation);
+    }
+
+    /// The id that this node will have in the member list.
+    public StoreId store() {
+        return key.store();
+    }
+
+    /// Removes everything that was created, for a process that ends before joining is complete.
+    public void undo() {
+        try {
+            close();
+        } catch (IOException left) {
+            // The next attempt reuses the key.
+        }
+    }
+
+    /// Removes everything that was created if the node did not become a member. A founder keeps its key: the others may
+    /// count on it already.
+    @Override
+    public synchronized void close() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        directory.close();
+        if (own.identity().isEmpty() && own.record().isEmpty()) {
+            made.remove();
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/// Makes a new node a member: the node founds a cluster, or joins one with an invitation or a shared secret.
+///
+/// May use `catalog.records`, `consensus`, `consensus.transport`, `folder`, `folder.metadata`, `ignore`, `link`,
+/// `members`, `state` and `wire`.
+@NullMarked
+package dev.lockstep.cluster.members.setup;
+
+import org.jspecify.annotations.NullMarked;

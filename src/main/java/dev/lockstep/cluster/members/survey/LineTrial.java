@@ -1,0 +1,116 @@
+package dev.lockstep.cluster.members.survey;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.members.PeerQuestions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// The line to one member, measured on demand with random bytes.
+///
+/// @param passes       `all`; `small` if large packets vanish; `nothing` if the member does not answer
+/// @param sendRate     in bytes a second; null unless all passes and the member's build takes part
+/// @param receiveRate  likewise
+public record LineTrial(
+        String node,
+        String passes,
+        @Nullable Long roundTripMicros,
+        boolean isFar,
+        @Nullable Long sendRate,
+        @Nullable Long receiveRate) {
+    static final String PROBE = LineSurvey.PREFIX + "probe";
+
+    private static final int BYTES_FIRST = 64 << 10;
+    private static final int BYTES_MAX = 1 << 20;
+    private static final long LONG_ENOUGH_NANOS = 500_000_000;
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    static LineTrial of(Member member, PeerLine line, PeerQuestions questions) throws InterruptedException {
+        NodeId peer = member.node();
+        try {
+            RoundTrips.measure(member.address(), line);
+        } catch (IOException away) {
+            return of(peer, "nothing", line, null, null);
+        }
+        if (!answers(questions, peer)) {
+            return of(peer, "nothing", line, null, null);
+        }
+        try {
+            return of(peer, "all", line, rate(questions, peer, line, true), rate(questions, peer, line, false));
+        } catch (PeerCalls.Silent swallowed) {
+            return of(peer, answers(questions, peer) ? "small" : "nothing", line, null, null);
+        } catch (IOException olderBuild) {
+            return of(peer, "all", line, null, null);
+        }
+    }
+
+    private static LineTrial of(
+            NodeId peer, String passes, PeerLine line, @Nullable Long send, @Nullable Long receive) {
+        Long micros = line.roundTrip().map(time -> time.toNanos() / 1000).orElse(null);
+        return new LineTrial(peer.value(), passes, micros, line.isFar(), send, receive);
+    }
+
+    /// The first call may wait behind a large packet. The second one then has a new connection.
+    private static boolean answers(PeerQuestions questions, NodeId peer) throws InterruptedException {
+        boolean isFirstAnswered = ping(questions, peer);
+        return isFirstAnswered || ping(questions, peer);
+    }
+
+    private static boolean ping(PeerQuestions questions, NodeId peer) throws InterruptedException {
+        try {
+            probe(questions, peer, 0, 0);
+            return true;
+        } catch (IOException failed) {
+            return !(failed instanceof PeerCalls.Silent);
+        }
+    }
+
+    /// Sends or receives four times as many bytes each time, so that TCP reaches its speed.
+    private static long rate(PeerQuestions questions, NodeId peer, PeerLine line, boolean isSending)
+            throws IOException, InterruptedException {
+        long roundTripNanos = line.roundTrip().orElseThrow().toNanos();
+        for (int bytes = BYTES_FIRST; ; bytes *= 4) {
+            long beganNanos = System.nanoTime();
+            probe(questions, peer, isSending ? bytes : 0, isSending ? 0 : bytes);
+            long nanos = System.nanoTime() - beganNanos;
+            if (bytes >= BYTES_MAX || nanos - roundTripNanos > LONG_ENOUGH_NANOS) {
+                return 1_000_000_000L * bytes / Math.max(nanos - roundTripNanos, nanos / 2);
+            }
+        }
+    }
+
+    private static void probe(PeerQuestions questions, NodeId peer, int sent, int wanted)
+            throws IOException, InterruptedException {
+        Bytes request = Messages.encode(Wire.LineProbe.newBuilder()
+                .setLoad(Messages.share(random(sent)))
+                .setWantedBytes(wanted)
+                .build());
+        // With a deadline: the answers to other calls must not keep a lost probe waiting.
+        Duration timeout =
+                SILENCE_MAX.plusSeconds(sent + wanted == 0 ? 0 : BYTES_FIRST / PeerLine.BYTES_PER_SECOND_MIN);
+        try {
+            Bytes _ = questions.call(peer, PROBE, request, timeout).get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+        }
+    }
+
+    static Bytes answer(Bytes request) {
+        return random(
+                Math.clamp(Messages.decode(Wire.LineProbe.parser(), request).getWantedBytes(), 0, BYTES_MAX));
+    }
+
+    private static Bytes random(int count) {
+        byte[] bytes = new byte[count];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return Bytes.wrap(bytes);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.lockstep.cluster.stream;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+
+/// A connection without encryption.
+public final class PlainStream implements Stream {
+    /// Long, because a receiver may wait for free space on its disk.
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
+
+    private final SocketChannel socket;
+    private final Watchdog reads;
+    private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
+
+    /// @param socket      connected, in blocking mode; closed with this stream
+    /// @param readTimeout the longest silence during a read
+    public PlainStream(SocketChannel socket, Duration readTimeout) {
+        this.socket = socket;
+        this.reads = new Watchdog(readTimeout);
+    }
+
+    @Override
+    public void read(ByteBuffer target) throws IOException {
+        reading(() -> {
+            while (target.hasRemaining()) {
+                readSome(target);
+            }
+        });
+    }
+
+    /// Runs an action that reads from the socket, and closes the socket if no byte arrives for the read timeout.
+    void reading(Action action) throws IOException {
+        reads.guard(action);
+    }
+
+    /// Reads at least one byte, without a timeout of its own.
+    void readSome(ByteBuffer target) throws IOException {
+        if (socket.read(target) < 0) {
+            throw new EOFException("the other side closed the connection");
+        }
+        reads.moved();
+    }
+
+    @Override
+    public void write(ByteBuffer source) throws IOException {
+        writes.guard(() -> {
+            while (source.hasRemaining()) {
+                socket.write(source);
+            }
+        });
+    }
+
+    @FunctionalInterface
+    interface Action {
+        void run() throws IOException;
+    }
+
+    /// A blocking socket has no timeout of its own, so the socket is closed to end an action. Many short actions share
+    /// one timer.
+    private final class Watchdog {
+        private final Duration timeout;
+        private volatile long movedNanos;
+        private int actions;
+        private boolean isSet;
+        private boolean isExpired;
+
+        Watchdog(Duration timeout) {
+            this.timeout = timeout;
+        }
+
+        void moved() {
+            movedNanos = System.nanoTime();
+        }
+
+        void guard(Action action) throws IOException {
+            begin();
+            try {
+                action.run();
+            } catch (IOException failed) {
+                throw isExpired() ? new IOException("silent for " + timeout.toSeconds() + " s", failed) : failed;
+            } finally {
+                end();
+            }
+        }
+
+        private synchronized void begin() {
+            moved();
+            actions++;
+            if (!isSet) {
+                check();
+            }
+        }
+
+        private synchronized void end() {
+            actions--;
+        }
+
+        private synchronized boolean isExpired() {
+            return isExpired;
+        }
+
+        private synchronized void check() {
+            long leftNanos = movedNanos + timeout.toNanos() - System.nanoTime();
+            isSet = actions > 0 && leftNanos > 0;
+            if (isSet) {
+                var _ = ForkJoinPool.commonPool().schedule(this::check, leftNanos, TimeUnit.NANOSECONDS);
+            } else if (actions > 0) {
+                isExpired = true;
+                close();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException broken) {
+            // The connection is not used any more.
+        }
+    }
+}

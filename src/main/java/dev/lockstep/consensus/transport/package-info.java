@@ -1,8 +1,0 @@
-/// The one port for all calls between nodes, those of Raft and the others: gRPC, mutual TLS, the check of each
-/// sender, and raw streams. In: a member and a message. Out: its answer.
-///
-/// May use `consensus`, `line`, `stream` and `wire`.
-@NullMarked
-package dev.lockstep.consensus.transport;
-
-import org.jspecify.annotations.NullMarked;

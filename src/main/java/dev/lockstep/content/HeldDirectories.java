@@ -1,7 +1,0 @@
-package dev.lockstep.content;
-
-/// The directories that [ContentStore#stay] keeps open for one thread.
-public interface HeldDirectories extends AutoCloseable {
-    @Override
-    void close();
-}

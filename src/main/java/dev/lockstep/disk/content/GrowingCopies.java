@@ -1,0 +1,276 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.disk.content.read.OpenFile;
+import dev.lockstep.disk.content.space.Reservations;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Private copies of files that grow beyond the size that travels in the log, such as logs. The next revision is staged
+/// by appending its new bytes to
+/// the copy, and verified by continuing the digest of the last one. All revisions are [Prefixes] of the copy, so no
+/// program can take them away. A node that starts makes new copies. Thread-safe.
+public final class GrowingCopies {
+    /// A file in the folder grows by at most so much in one step.
+    private static final int STEP_BYTES = 4 << 20;
+    /// Of one copy; limits memory while the file in the folder does not follow.
+    private static final int STOPS_MAX = 4096;
+    /// The one that has not grown for the longest time is left to the history.
+    private static final int COPIES_MAX = 1024;
+    private static final int SAMPLE_BYTES = 4096;
+    private static final ByteBuffer HOLE =
+            ByteBuffer.allocate(OpenContent.COMPARE_BYTES).asReadOnlyBuffer();
+
+    private final FolderRoot state;
+    private final FolderRoot folder;
+    private final FolderIndex index;
+    private final Prefixes prefixes;
+    private final Reservations reservations;
+    private final Supplier<RelativePath> partNames;
+    private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// Shared while a copy grows, and exclusive while copies are truncated.
+    private final ReadWriteLock resizing = new ReentrantReadWriteLock();
+
+    /// Reads ranges of the content that is to be staged.
+    @FunctionalInterface
+    public interface Source {
+        void read(long from, long to, OpenContent.Sink sink) throws IOException;
+    }
+
+    /// @param reached the content of a file after `bytes` were appended
+    public record Tail(ByteBuffer bytes, Content.File reached) {}
+
+    /// @param stops the state of the digest at each size that the file in the folder may have next; never changed
+    private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
+        boolean has(Content.File content) {
+            MessageDigest stop = stops.get(content.sizeBytes());
+            return stop != null && digest(stop).equals(content.digest());
+        }
+    }
+
+    /// Its monitor lets one thread stage at a time; readers do not wait.
+    private static final class Growing {
+        private volatile @Nullable Copy copy;
+    }
+
+    GrowingCopies(
+            FolderRoot state,
+            FolderRoot folder,
+            FolderIndex index,
+            Prefixes prefixes,
+            Reservations reservations,
+            Supplier<RelativePath> partNames) {
+        this.state = state;
+        this.folder = folder;
+        this.index = index;
+        this.prefixes = prefixes;
+        this.reservations = reservations;
+        this.partNames = partNames;
+    }
+
+    // --- staging ---
+
+    /// Whether a content was staged in the copy of the file at a path.
+    public boolean has(Content.File content, RelativePath path) throws IOException {
+        IndexRecord record = index.at(path);
+        Copy copy = record == null ? null : copy(record.id());
+        return copy != null && copy.has(content) && prefixes.has(content.digest());
+    }
+
+    /// Makes a content durable if it continues the revision at a path of the folder. May take long.
+    ///
+    /// @return false if it does not, or anything fails: then it has to be staged whole
+    public boolean stage(Content.File content, RelativePath path, Source source) {
+        IndexRecord record = content.sizeBytes() > Limits.INLINE_BYTES_MAX ? index.at(path) : null;
+        if (record == null
+                || !(record.content() instanceof Content.File base)
+                || base.sizeBytes() == 0
+                || base.sizeBytes() >= content.sizeBytes()) {
+            return false;
+        }
+        Growing one = growing(record.id());
+        synchronized (one) {
+            resizing.readLock().lock();
+
+            // The new bytes are written to the copy, and then to the file in the folder.
+            try (var _ = reservations.pruning().add(2 * (content.sizeBytes() - base.sizeBytes()))) {
+                Copy copy = one.copy;
+                Copy longer = copy != null && copy.has(base) ? extend(copy, base, content, source) : null;
+                longer = longer != null ? longer : begin(path, base, content, source);
+                one.copy = longer != null ? longer : copy;
+                return longer != null;
+            } catch (IOException failed) {
+                return false;
+            } finally {
+                resizing.readLock().unlock();
+            }
+        }
+    }
+
+    /// Removes the bytes that belong to no content any more. Waits for the copies that are growing.
+    void trim() throws IOException {
+        resizing.writeLock().lock();
+        try {
+            prefixes.trim();
+        } finally {
+            resizing.writeLock().unlock();
+        }
+    }
+
+    /// @return null if the content does not continue the copy
+    private @Nullable Copy extend(Copy copy, Content.File base, Content.File content, Source source)
+            throws IOException {
+        Copy longer = new Copy(copy.file(), new TreeMap<>(copy.stops().tailMap(base.sizeBytes(), true)));
+        long end = longer.stops().lastKey();
+        Stamp stamp = state.stat(copy.file());
+        if (stamp == null || stamp.sizeBytes() != end || end > content.sizeBytes()) {
+            return null;
+        }
+        try (FileHandle file = state.openAppend(copy.file())) {
+            if (!seemsContinued(file, end, source)) {
+                return null;
+            }
+            append(file, longer, content, source);
+        }
+        var _ = prefixes.add(copy.file(), stamp, List.of(content));
+        return longer;
+    }
+
+    /// @return null if the content does not continue the file in the folder
+    private @Nullable Copy begin(RelativePath path, Content.File base, Content.File content, Source source)
+            throws IOException {
+        RelativePath part = partNames.get();
+        try (FileHandle original = folder.openRead(path)) {
+            if (!seemsContinued(original, base.sizeBytes(), source)) {
+                return null;
+            }
+            try (var _ = reservations.pruning().add(original.dataBytes());
+                    FileHandle file = state.createExclusive(part, 0600)) {
+                long _ = original.copyTo(file, base.sizeBytes());
+                MessageDigest digester = Digest.digester();
+                new OpenFile(file, base.sizeBytes(), null).read(0, base.sizeBytes(), digester::update);
+                Copy copy = new Copy(part, new TreeMap<>(Map.of(base.sizeBytes(), digester)));
+                if (!copy.has(base)) {
+                    return null;
+                }
+                append(file, copy, content, source);
+                return new Copy(prefixes.add(part, file.stamp(), List.of(base, content)), copy.stops());
+            } finally {
+                state.unlinkIfThere(part);
+            }
+        }
+    }
+
+    /// Compares a few bytes at both ends, which most other edits change.
+    private static boolean seemsContinued(FileHandle file, long sizeBytes, Source source) throws IOException {
+        int length = (int) Math.min(SAMPLE_BYTES, sizeBytes);
+        for (long from : new long[] {sizeBytes - length, 0}) {
+            ByteBuffer own = ByteBuffer.allocate(length);
+            ByteBuffer other = ByteBuffer.allocate(length);
+            new OpenFile(file, sizeBytes, null).read(own, from);
+            source.read(from, from + length, other::put);
+            if (!own.flip().equals(other.flip())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Adds the stops up to the end of the content. The file is durable on return, and as before after an error.
+    private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
+        long end = copy.stops().lastKey();
+        if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {
+            throw new IOException("too far ahead of the folder: " + content.digest());
+        }
+        MessageDigest digester = Digest.continuing(copy.stops().lastEntry().getValue());
+        long[] size = {end};
+        try {
+            source.read(end, content.sizeBytes(), bytes -> {
+                while (bytes.hasRemaining()) {
+                    int length = (int) Math.min(bytes.remaining(), HOLE.capacity() - size[0] % HOLE.capacity());
+                    ByteBuffer block = bytes.slice(bytes.position(), length);
+                    if (block.equals(HOLE)) {
+                        throw new IOException("appending would fill the holes of " + content.digest());
+                    }
+                    digester.update(block.duplicate());
+                    file.write(block, size[0]);
+                    bytes.position(bytes.position() + length);
+                    size[0] += length;
+                    if (size[0] % STEP_BYTES == 0 || size[0] == content.sizeBytes()) {
+                        copy.stops().put(size[0], Digest.continuing(digester));
+                    }
+                }
+            });
+            if (!copy.has(content)) {
+                throw new IOException("more than its end has changed: " + content.digest());
+            }
+            file.datasync();
+        } catch (IOException failed) {
+            file.truncate(end);
+            throw failed;
+        }
+    }
+
+    // --- placing ---
+
+    /// The next bytes on the way from one content of an entry to a longer one, verified.
+    ///
+    /// @return null unless the entry's copy has both
+    public @Nullable Tail next(EntryId entry, Content.File from, Content.File to) throws IOException {
+        Copy copy = copy(entry);
+        if (copy == null || !copy.has(from) || !copy.has(to)) {
+            return null;
+        }
+        long end =
+                Objects.requireNonNull(copy.stops().floorKey(Math.min(to.sizeBytes(), from.sizeBytes() + STEP_BYTES)));
+        ByteBuffer bytes = ByteBuffer.allocate((int) (end - from.sizeBytes()));
+        try (OpenContent open = new OpenFile(state.openRead(copy.file()), end, null)) {
+            open.read(bytes, from.sizeBytes());
+        }
+        MessageDigest digester =
+                Digest.continuing(Objects.requireNonNull(copy.stops().get(from.sizeBytes())));
+        digester.update(bytes.array());
+        Content.File reached = new Content.File(Digest.finish(digester), end);
+        return copy.has(reached) ? new Tail(bytes.flip(), reached) : null;
+    }
+
+    private static Digest digest(MessageDigest stop) {
+        return Digest.finish(Digest.continuing(stop));
+    }
+
+    private synchronized @Nullable Copy copy(EntryId entry) {
+        Growing one = growing.get(entry);
+        return one == null ? null : one.copy;
+    }
+
+    private synchronized Growing growing(EntryId entry) {
+        Growing one = growing.computeIfAbsent(entry, _ -> new Growing());
+        if (growing.size() > COPIES_MAX) {
+            growing.pollFirstEntry();
+        }
+        return one;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.FirstInOrder;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The contents in this node's history. Thread-safe.
+public final class OldContents {
+    private static final long REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
+
+    private final FolderRoot state;
+    private final RelativePath history;
+    private final Prefixes prefixes;
+    private final long openedNanos;
+    /// Contents that recently became history without having been in the folder, with the [System#nanoTime], oldest
+    /// first. Guarded by this object.
+    private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
+
+    OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
+        this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
+        this.prefixes = prefixes;
+        this.state = state;
+        this.history = history;
+    }
+
+    /// Call before a staged content becomes history.
+    synchronized void markUnplaced(Digest digest) {
+        forgetExpired();
+        unplaced.remove(digest);
+        unplaced.put(digest, System.nanoTime());
+    }
+
+    private synchronized void forgetExpired() {
+        Iterator<Long> oldest = unplaced.values().iterator();
+        while (oldest.hasNext() && System.nanoTime() - oldest.next() > REMEMBERED_NANOS) {
+            oldest.remove();
+        }
+    }
+
+    /// Passes each old content once, in no order. One that is added or removed meanwhile may be left out.
+    public void forEach(Consumer<OldContent> action) throws IOException {
+        forgetExpired();
+        prefixes.forEach(action);
+        try (var _ = state.stay()) {
+            state.forEachItem(history, item -> {
+                String name = item.name().toString();
+                Stamp stamp = KeptFiles.isContentName(name) ? state.stat(history.child(item.name())) : null;
+                if (stamp != null) {
+                    action.accept(content(Digest.parse(name), stamp));
+                }
+                return true;
+            });
+        }
+    }
+
+    private synchronized OldContent content(Digest digest, Stamp stamp) {
+        boolean wasPlaced = stamp.ctimeNanos() >= openedNanos && !unplaced.containsKey(digest);
+        return new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced);
+    }
+
+    /// The next old contents, in the order of their digests. Reads the whole directory.
+    ///
+    /// @param after the last one that the caller has read; null for the first ones
+    public List<OldContent> after(@Nullable Digest after, int limit) throws IOException {
+        FirstInOrder<OldContent> first = new FirstInOrder<>(Comparator.comparing(OldContent::digest), limit);
+        forEach(one -> {
+            if (after == null || one.digest().compareTo(after) > 0) {
+                first.add(one);
+            }
+        });
+        return first.toList();
+    }
+
+    /// Opens an old content without verifying it.
+    ///
+    /// @return null if it is gone, or only the beginning of another one
+    public @Nullable FileHandle open(Digest digest) throws IOException {
+        try {
+            return state.openRead(path(digest));
+        } catch (FolderException refused) {
+            if (refused.errno() != Errno.NOT_FOUND) {
+                throw refused;
+            }
+            return null;
+        }
+    }
+
+    /// The file that has the content and nothing else, if there is one.
+    RelativePath path(Digest digest) throws IOException {
+        RelativePath own = history.child(Name.of(digest.toString()));
+        return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);
+    }
+
+    public void remove(Digest digest) throws IOException {
+        RelativePath own = history.child(Name.of(digest.toString()));
+        if (state.stat(own) == null) {
+            prefixes.remove(digest);
+        } else {
+            state.unlinkIfThere(own);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Revision;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The name of a file that moves between the folder and the state directory. It lists the contents that the file
+/// may hold. After a kill, this node thus recognizes the revision to be placed, the displaced revision or a local
+/// edit.
+///
+/// @param base the revision in the folder; [Revision#NONE] if none
+/// @param expected the [#print] of that revision's content; [#NOTHING] if there is none or any is accepted
+/// @param revision the revision to be placed; [Revision#NONE] if none
+/// @param placed the [#print] of its content; [#NOTHING] if none
+/// @param unique makes the name differ from all earlier ones
+public record StagedName(
+        Use use, EntryId entry, Revision base, String expected, Revision revision, String placed, Unique unique) {
+    public static final String NOTHING = "n";
+
+    private static final int RADIX = Character.MAX_RADIX;
+    private static final int PARTS = 7;
+    private static final int LENGTH_MAX = 225;
+
+    public enum Use {
+        /// A revision to be placed. After the exchange, the displaced content.
+        PLACE,
+        /// The content of a deleted entry.
+        GONE,
+        /// The only copy of a local edit, until the cluster has decided about it.
+        EDIT
+    }
+
+    /// @param incarnation counts the starts of the node
+    /// @param count rises with every name of an incarnation
+    public record Unique(long incarnation, long count) {}
+
+    public static StagedName place(
+            EntryId entry, Revision base, String expected, Revision revision, String placed, Unique unique) {
+        return new StagedName(Use.PLACE, entry, base, expected, revision, placed, unique);
+    }
+
+    public static StagedName gone(EntryId entry, Revision base, String expected, Unique unique) {
+        return new StagedName(Use.GONE, entry, base, expected, Revision.NONE, NOTHING, unique);
+    }
+
+    /// Whether the name is that of a revision for a free name. Much faster than [#parse].
+    public static boolean isOfNewEntry(Name name) {
+        String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
+        return text.startsWith("place-")
+                && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
+    }
+
+    /// Whether the name is that of a deleted entry. Much faster than [#parse].
+    public static boolean isOfDeletedEntry(Name name) {
+        return new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1).startsWith("gone-");
+    }
+
+    StagedName with(Unique other) {
+        return new StagedName(use, entry, base, expected, revision, placed, other);
+    }
+
+    /// The kind of a content and the digest of its bytes.
+    public static String print(Content content) {
+        return switch (content) {
+            case Content.File(Digest digest, long _) -> "f" + digest;
+            case Content.Symlink(Bytes target) -> "s" + Digest.of(target);
+            case Content.Directory() -> "d";
+        };
+    }
+
+    public Name toName() {
+        StringBuilder name = new StringBuilder(LENGTH_MAX).append(use.name().toLowerCase(Locale.ROOT));
+        name.append('-').append(text(entry.value())).append('-');
+        append(base.logIndex(), base.position(), name)
+                .append('-')
+                .append(expected)
+                .append('-');
+        append(revision.logIndex(), revision.position(), name)
+                .append('-')
+                .append(placed)
+                .append('-');
+        return Name.of(append(unique.incarnation(), unique.count(), name).toString());
+    }
+
+    private static StringBuilder append(long first, long second, StringBuilder name) {
+        return name.append(text(first)).append('.').append(text(second));
+    }
+
+    private static String text(long number) {
+        return Long.toString(number, RADIX);
+    }
+
+    /// @return empty if the name has another format
+    public static Optional<StagedName> parse(Name name) {
+        String[] parts = name.bytes().toUtf8().split("-", -1);
+        if (parts.length != PARTS) {
+            return Optional.empty();
+        }
+        try {
+            int dot = parts[6].indexOf('.');
+            Unique unique = new Unique(
+                    Long.parseLong(parts[6].substring(0, Math.max(0, dot)), RADIX),
+                    Long.parseLong(parts[6].substring(dot + 1), RADIX));
+            return Optional.of(new StagedName(
+                    Use.valueOf(parts[0].toUpperCase(Locale.ROOT)),
+                    new EntryId(Long.parseLong(parts[1], RADIX)),
+                    revision(parts[2]),
+                    parts[3],
+                    revision(parts[4]),
+                    parts[5],
+                    unique));
+        } catch (IllegalArgumentException foreign) {
+            return Optional.empty();
+        }
+    }
+
+    private static Revision revision(String text) {
+        int dot = text.indexOf('.');
+        return new Revision(
+                Long.parseLong(text.substring(0, Math.max(0, dot)), RADIX),
+                Integer.parseInt(text.substring(dot + 1), RADIX));
+    }
+}

@@ -1,0 +1,135 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.read.OpenFile;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the copies of [UndoneFiles] by digest: `undone-index/XX/DIGEST` in the state directory names the copy and its
+/// base. People may delete or change a copy at any time, so readers compare the digest. Any thread reads; [UndoneFiles]
+/// writes, under its lock.
+final class UndoneIndex {
+    static final RelativePath DIRECTORY = RelativePath.of("undone-index");
+
+    private static final RelativePath PART = DIRECTORY.child(Name.of("part"));
+    private static final int RECORD_BYTES_MAX = 1 << 20;
+    private static final int DIGEST_BYTES = Digest.of(Bytes.EMPTY).bytes().size();
+
+    private final FolderRoot state;
+    /// Spares a node that has never undone a file all lookups.
+    private volatile boolean isUsed;
+
+    /// @param path in the state directory; the file may be longer than this version needs
+    /// @param base the beginning of the content, which the copy lacks; null for a whole copy
+    record Copy(Content.File content, RelativePath path, Content.@Nullable File base) {
+        long ownBytes() {
+            return content.sizeBytes() - (base == null ? 0 : base.sizeBytes());
+        }
+    }
+
+    UndoneIndex(FolderRoot state) throws IOException {
+        this.state = state;
+        this.isUsed = state.stat(DIRECTORY) != null;
+    }
+
+    /// Durable on return.
+    void add(Copy copy) throws IOException {
+        isUsed = true;
+        RelativePath record = recordPath(copy.content().digest());
+        UndoneFiles.makeDirectory(state, record.parent());
+        state.unlinkIfThere(PART);
+        try (FileHandle file = state.createExclusive(PART, 0600)) {
+            file.write(encode(copy), 0);
+            file.datasync();
+        }
+        state.rename(PART, state, record, RenameMode.REPLACE);
+        state.fsyncDirectory(record.parent());
+    }
+
+    /// @return null if the content was never undone, or its copy is gone
+    @Nullable
+    Copy find(Digest digest) throws IOException {
+        if (!isUsed || state.stat(recordPath(digest)) == null) {
+            return null;
+        }
+        Copy copy;
+        try (FileHandle file = state.openRead(recordPath(digest))) {
+            long sizeBytes = Math.min(file.stamp().sizeBytes(), RECORD_BYTES_MAX);
+            copy = decode(digest, new OpenFile(file, sizeBytes, null).first(sizeBytes));
+        }
+        Stamp stamp = copy == null ? null : state.stat(copy.path());
+        return copy != null && stamp != null && stamp.kind() == Kind.FILE && stamp.sizeBytes() >= copy.ownBytes()
+                ? copy
+                : null;
+    }
+
+    /// Removes the record of a copy that is gone.
+    void removeIfStale(Digest digest) throws IOException {
+        if (find(digest) == null) {
+            state.unlinkIfThere(recordPath(digest));
+        }
+    }
+
+    /// The directories of the records, up to 256.
+    List<RelativePath> shards() throws IOException {
+        return !isUsed || state.stat(DIRECTORY) == null
+                ? List.of()
+                : state.list(DIRECTORY).stream()
+                        .filter(item -> item.kind() == Kind.DIRECTORY)
+                        .map(item -> DIRECTORY.child(item.name()))
+                        .toList();
+    }
+
+    List<Digest> digests(RelativePath shard) throws IOException {
+        return state.list(shard).stream()
+                .map(item -> item.name().toString())
+                .filter(KeptFiles::isContentName)
+                .map(Digest::parse)
+                .toList();
+    }
+
+    private static RelativePath recordPath(Digest digest) {
+        String name = digest.toString();
+        return DIRECTORY.child(Name.of(name.substring(name.length() - 2))).child(Name.of(name));
+    }
+
+    /// The size, the size of the base or 0, its digest if there is one, and the path.
+    private static ByteBuffer encode(Copy copy) {
+        Bytes path = copy.path().toBytes();
+        Content.File base = copy.base();
+        return ByteBuffer.allocate(2 * Long.BYTES + DIGEST_BYTES + path.size())
+                .putLong(copy.content().sizeBytes())
+                .putLong(base == null ? 0 : base.sizeBytes())
+                .put((base == null ? Bytes.EMPTY : base.digest().bytes()).buffer())
+                .put(path.buffer())
+                .flip();
+    }
+
+    /// @return null if the record is damaged
+    private static @Nullable Copy decode(Digest digest, Bytes record) {
+        ByteBuffer in = record.buffer();
+        try {
+            Content.File content = new Content.File(digest, in.getLong());
+            long baseBytes = in.getLong();
+            byte[] baseDigest = new byte[baseBytes == 0 ? 0 : DIGEST_BYTES];
+            in.get(baseDigest);
+            Content.File base = baseBytes == 0 ? null : new Content.File(new Digest(Bytes.wrap(baseDigest)), baseBytes);
+            Copy copy = new Copy(content, RelativePath.of(Bytes.copyOf(in)), base);
+            return copy.ownBytes() >= 0 && copy.path().startsWith(UndoneFiles.DIRECTORY) ? copy : null;
+        } catch (BufferUnderflowException | IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+}

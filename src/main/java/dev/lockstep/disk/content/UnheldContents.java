@@ -1,0 +1,25 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import java.util.Collection;
+import java.util.Set;
+
+/// The contents of current entries that no server holds, by the last count. Thread-safe.
+public final class UnheldContents {
+    private volatile Set<Digest> lost = Set.of();
+
+    UnheldContents() {}
+
+    public void set(Collection<Digest> contents) {
+        lost = Set.copyOf(contents);
+    }
+
+    public boolean isEmpty() {
+        return lost.isEmpty();
+    }
+
+    public boolean contains(Content content) {
+        return content instanceof Content.File file && lost.contains(file.digest());
+    }
+}

@@ -1,0 +1,28 @@
+package dev.lockstep.disk.content.chunks;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.util.List;
+
+/// A piece of a content, by content-defined chunking. Only the bytes just before a cut decide its offset, so two
+/// revisions are cut alike where their bytes are equal, even after an insertion.
+///
+/// @param sum a checksum to compare chunks; the digest verifies the whole content
+public record Chunk(int length, long sum) {
+    public static final int LENGTH_MAX = 1 << 20;
+    /// Cuts a content into chunks.
+    ///
+    /// @param from the offset of the first chunk
+    /// @param limit the approximate number of bytes to cut
+    public static List<Chunk> cut(OpenContent content, long from, long limit) throws IOException {
+        Chunker chunker = new Chunker();
+        long to = Math.min(content.sizeBytes(), from + limit + LENGTH_MAX);
+        content.read(from, to, chunker::take);
+        return chunker.chunks(to == content.sizeBytes());
+    }
+
+    public boolean is(Bytes bytes) {
+        return bytes.size() == length && Chunker.sum(bytes) == sum;
+    }
+}

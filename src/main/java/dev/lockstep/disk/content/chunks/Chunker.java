@@ -1,0 +1,90 @@
+package dev.lockstep.disk.content.chunks;
+
+import dev.lockstep.base.model.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+
+/// Cuts the bytes of a content into [Chunk]s as they pass, by a gear hash (Xia et al., "FastCDC", 2016). For one thread
+/// at a time.
+final class Chunker {
+    private static final int LENGTH_MIN = 1 << 17;
+    /// Beyond the minimum length, a chunk ends where these 17 bits of the hash are zero: at one offset in 2^17.
+    private static final long ENDS = -1L << (Long.SIZE - 17);
+    /// The number of bytes before an offset that the hash depends on.
+    private static final int WINDOW_BYTES = Long.SIZE;
+    /// A random number for each byte value, equal on all nodes.
+    private static final long[] GEAR = new SplittableRandom(1).longs(256).toArray();
+
+    private final List<Chunk> chunks = new ArrayList<>();
+    private final CRC32 one = new CRC32();
+    private final CRC32C other = new CRC32C();
+    private int length;
+    private long hash;
+
+    void take(ByteBuffer bytes) {
+        if (bytes.hasArray()) {
+            take(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.arrayOffset() + bytes.limit());
+        } else {
+            take(ByteBuffer.wrap(Bytes.copyOf(bytes.duplicate()).unsafeArray()));
+        }
+    }
+
+    private void take(byte[] bytes, int first, int to) {
+        for (int from = first; from < to; ) {
+            int limit = Math.min(to, from + Chunk.LENGTH_MAX - length);
+            int end = end(bytes, from, limit);
+            add(bytes, from, end);
+            if (end < limit || length == Chunk.LENGTH_MAX) {
+                endChunk();
+            }
+            from = end;
+        }
+    }
+
+    /// @return the offset of the first byte of the next chunk; `to` if there is none before
+    private int end(byte[] bytes, int from, int to) {
+        int earliest = from + LENGTH_MIN - length;
+        long rolling = hash;
+        for (int i = Math.max(from, earliest - WINDOW_BYTES); i < to; i++) {
+            rolling = (rolling << 1) + GEAR[bytes[i] & 0xff];
+            if ((rolling & ENDS) == 0 && i >= earliest) {
+                return i;
+            }
+        }
+        hash = rolling;
+        return to;
+    }
+
+    private void add(byte[] bytes, int from, int to) {
+        one.update(bytes, from, to - from);
+        other.update(bytes, from, to - from);
+        length += to - from;
+    }
+
+    private void endChunk() {
+        chunks.add(new Chunk(length, one.getValue() << Integer.SIZE | other.getValue()));
+        one.reset();
+        other.reset();
+        length = 0;
+        hash = 0;
+    }
+
+    /// @param isAtEnd whether the content ends here; otherwise the chunk that has begun is left out
+    List<Chunk> chunks(boolean isAtEnd) {
+        if (isAtEnd && length > 0) {
+            endChunk();
+        }
+        return chunks;
+    }
+
+    /// See [Chunk#sum].
+    static long sum(Bytes chunk) {
+        Chunker whole = new Chunker();
+        whole.add(chunk.unsafeArray(), 0, chunk.size());
+        return whole.chunks(true).getFirst().sum();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.lockstep.disk.content.read;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.folder.FileHandle;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// A content that is another one, followed by the bytes that were added to it.
+public record JoinedContent(OpenContent base, OpenContent added) implements OpenContent {
+    @Override
+    public long sizeBytes() {
+        return base.sizeBytes() + added.sizeBytes();
+    }
+
+    @Override
+    public void read(ByteBuffer target, long offset) throws IOException {
+        if (offset < base.sizeBytes()) {
+            base.read(target, offset);
+        }
+        added.read(target, Math.max(0, offset - base.sizeBytes()));
+    }
+
+    @Override
+    public void copyTo(FileHandle target) throws IOException {
+        base.copyTo(target);
+        AtomicLong at = new AtomicLong(base.sizeBytes());
+        added.read(0, added.sizeBytes(), bytes -> target.write(bytes, at.getAndAdd(bytes.remaining())));
+    }
+
+    @Override
+    public Digest digest() throws IOException {
+        MessageDigest digester = Digest.digester();
+        read(0, sizeBytes(), digester::update);
+        return Digest.finish(digester);
+    }
+
+    /// @return null, with the files closed, if they do not hold the content
+    public @Nullable JoinedContent verified(Content.File content) throws IOException {
+        boolean isRight = false;
+        try {
+            isRight = digest().equals(content.digest());
+            return isRight ? this : null;
+        } finally {
+            if (!isRight) {
+                close();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        base.close();
+        added.close();
+    }
+}

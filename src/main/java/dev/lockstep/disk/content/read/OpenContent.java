@@ -1,0 +1,93 @@
+package dev.lockstep.disk.content.read;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.folder.FileHandle;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+
+/// A content open for reading. Not thread-safe.
+public interface OpenContent extends AutoCloseable {
+    int COMPARE_BYTES = 1 << 16;
+
+    long sizeBytes();
+
+    /// The room that a copy needs: less than the size if the file has holes.
+    default long dataBytes() throws IOException {
+        return sizeBytes();
+    }
+
+    /// Reads from `offset` on, until `target` is full or the content ends.
+    ///
+    /// @throws IOException if the file no longer holds this content
+    void read(ByteBuffer target, long offset) throws IOException;
+
+    /// Receives bytes in order.
+    @FunctionalInterface
+    interface Sink {
+        void write(ByteBuffer bytes) throws IOException;
+    }
+
+    /// Passes on the bytes from `from` to before `to`, which is within the content.
+    default void read(long from, long to, Sink sink) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(to - from, 1, COMPARE_BYTES));
+        for (long at = from; at < to; at += buffer.capacity()) {
+            read(buffer.clear().limit((int) Math.min(buffer.capacity(), to - at)), at);
+            sink.write(buffer.flip());
+        }
+    }
+
+    /// Whether the first bytes are another content. Hashes them.
+    default boolean beginsWith(Content.File other) throws IOException {
+        if (other.sizeBytes() > sizeBytes()) {
+            return false;
+        }
+        MessageDigest digester = Digest.digester();
+        read(0, other.sizeBytes(), digester::update);
+        return Digest.finish(digester).equals(other.digest());
+    }
+
+    /// The first bytes, which must fit into memory.
+    default Bytes first(long bytes) throws IOException {
+        ByteBuffer first = ByteBuffer.allocate(Math.toIntExact(bytes));
+        read(first, 0);
+        return Bytes.wrap(first.array());
+    }
+
+    /// Copies the whole content into an empty file.
+    void copyTo(FileHandle target) throws IOException;
+
+    /// Reads and hashes the whole content.
+    ///
+    /// @throws IOException if the file no longer holds this content
+    Digest digest() throws IOException;
+
+    /// Whether a power loss may have turned this content into the file: the file is no longer than the content,
+    /// and each of its bytes is that of the content or zero.
+    default boolean isTornIn(FileHandle file) throws IOException {
+        long sizeBytes = file.stamp().sizeBytes();
+        if (sizeBytes > sizeBytes()) {
+            return false;
+        }
+        ByteBuffer there = ByteBuffer.allocate(COMPARE_BYTES);
+        ByteBuffer expected = ByteBuffer.allocate(COMPARE_BYTES);
+        for (long at = 0; at < sizeBytes; at += there.limit()) {
+            if (file.read(there.clear(), at) <= 0) {
+                return false;
+            }
+            there.flip();
+            read(expected.clear().limit(there.limit()), at);
+            for (int i = 0; i < there.limit(); i++) {
+                if (there.get(i) != 0 && there.get(i) != expected.get(i)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    @Override
+    void close();
+}

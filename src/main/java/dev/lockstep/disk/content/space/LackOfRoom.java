@@ -1,0 +1,26 @@
+package dev.lockstep.disk.content.space;
+
+import dev.lockstep.disk.linux.Errno;
+
+/// A content does not fit on the disk. The message says whether bytes or inodes are lacking.
+public final class LackOfRoom extends WriteRefused {
+    private static final long serialVersionUID = 1;
+    private static final long MEGABYTE = 1_000_000;
+
+    private LackOfRoom(String lacking) {
+        super(Errno.NO_SPACE.text() + ": " + lacking);
+    }
+
+    public static LackOfRoom forBytes(long lackingBytes) {
+        return new LackOfRoom("it needs " + Math.ceilDiv(lackingBytes, MEGABYTE) + " MB more");
+    }
+
+    public static LackOfRoom forInodes() {
+        return new LackOfRoom("the disk has too few free inodes");
+    }
+
+    /// Whether the reason of a failed write is a lack of bytes or of inodes.
+    public static boolean isNamedBy(String reason) {
+        return reason.contains(Errno.NO_SPACE.text());
+    }
+}

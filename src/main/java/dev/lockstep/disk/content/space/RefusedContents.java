@@ -1,0 +1,78 @@
+package dev.lockstep.disk.content.space;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Exponential backoff for contents that the disk has refused to write, so that they do not cross the network again and
+/// again. Thread-safe.
+public final class RefusedContents {
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
+    private static final int GROWTH = 4;
+    /// Beyond it, the oldest refusal is forgotten.
+    private static final int CONTENTS_MAX = 16_384;
+
+    private final InstantSource clock;
+    private final SequencedMap<Digest, Refusal> refusals = new LinkedHashMap<>();
+
+    private record Refusal(String reason, Instant at, Duration pause) {}
+
+    @FunctionalInterface
+    public interface Writing<T> {
+        T run() throws IOException;
+    }
+
+    public RefusedContents(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /// @throws WriteRefused if the pause after the last refusal has not ended. A clock that is set back ends it, too
+    public synchronized void requireDue(Digest content) throws WriteRefused {
+        Refusal last = refusals.get(content);
+        Duration since = last == null ? null : Duration.between(last.at(), clock.instant());
+        if (last != null && since != null && !since.isNegative() && since.compareTo(last.pause()) < 0) {
+            throw new WriteRefused(last.reason());
+        }
+    }
+
+    /// Runs a write for a content, and notes it if the disk refuses.
+    ///
+    /// @param content null if its digest is not known yet
+    public <T> T write(Content.@Nullable File content, Writing<T> writing) throws IOException {
+        try {
+            return writing.run();
+        } catch (FolderException error) {
+            // Another thread has taken the file.
+            if (error.errno() == Errno.NOT_FOUND) {
+                throw error;
+            }
+            WriteRefused refused = WriteRefused.by(error);
+            if (content != null) {
+                note(content.digest(), String.valueOf(refused.getMessage()));
+            }
+            throw refused;
+        }
+    }
+
+    private synchronized void note(Digest content, String reason) {
+        Refusal last = refusals.remove(content);
+        Duration pause = last == null ? FIRST_PAUSE : last.pause().multipliedBy(GROWTH);
+        refusals.put(content, new Refusal(reason, clock.instant(), pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX));
+        if (refusals.size() > CONTENTS_MAX) {
+            refusals.pollFirstEntry();
+        }
+    }
+
+    public synchronized void stored(Digest content) {
+        refusals.remove(content);
+    }
+}

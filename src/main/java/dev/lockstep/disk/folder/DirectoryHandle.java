@@ -1,0 +1,139 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.Scratch;
+import dev.lockstep.disk.linux.ScratchPool;
+import dev.lockstep.disk.linux.SystemCall;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
+
+/// An open directory. It remains the same directory when it is moved. One thread at a time.
+public final class DirectoryHandle implements AutoCloseable {
+    private static final int NAME_OFFSET = 19;
+
+    private final RelativePath path;
+    private final ScratchPool scratches;
+    private final Descriptor descriptor;
+    private final DiskNumbers numbers;
+
+    DirectoryHandle(RelativePath path, ScratchPool scratches, Descriptor descriptor, DiskNumbers numbers) {
+        this.path = path;
+        this.scratches = scratches;
+        this.descriptor = descriptor;
+        this.numbers = numbers;
+    }
+
+    /// All entries except `.` and `..`, unordered. Call this only once for each handle: the kernel continues where
+    /// the last call ended.
+    ///
+    /// @throws FolderException also if reading fails partway
+    public List<DirectoryItem> list() throws FolderException {
+        List<DirectoryItem> items = new ArrayList<>();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = readNext(items);
+        }
+        return items;
+    }
+
+    /// Adds the entries that one call of the kernel returns.
+    ///
+    /// @return false at the end of the directory
+    public boolean readNext(List<DirectoryItem> items) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long bytes = NativeCalls.call(
+                    scratch, SystemCall.GETDENTS64, number, scratch.io().address(), Scratch.IO_BYTES, 0);
+            decode(scratch.io(), NativeFolderRoot.require(bytes, "list", path), items);
+            return bytes > 0;
+        } finally {
+            scratches.give(scratch);
+            descriptor.release();
+        }
+    }
+
+    /// Like [#list], with stamps where they can be read.
+    void look(FolderRoot.Look look) throws FolderException {
+        for (List<DirectoryItem> items = new ArrayList<>(); readNext(items); items.clear()) {
+            look(items, look);
+        }
+    }
+
+    private void look(List<DirectoryItem> items, FolderRoot.Look look) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            for (DirectoryItem item : items) {
+                boolean isRead = item.isNameable()
+                        && item.kind() != Kind.DIRECTORY
+                        && Statx.read(scratch, number, scratch.put(item.name())) >= 0;
+                look.at(item, isRead ? numbers.stamp(scratch.struct()) : null);
+            }
+        } finally {
+            scratches.give(scratch);
+            descriptor.release();
+        }
+    }
+
+    /// Decodes the records of getdents64(2): inode 8 bytes, position 8, length 2, type 1, then the name with a
+    /// zero at the end.
+    private static void decode(MemorySegment records, long bytes, List<DirectoryItem> items) {
+        for (long at = 0; at < bytes; at += records.get(ValueLayout.JAVA_SHORT, at + 16) & 0xffff) {
+            long end = at + NAME_OFFSET;
+            while (records.get(ValueLayout.JAVA_BYTE, end) != 0) {
+                end++;
+            }
+            byte[] name = new byte[(int) (end - at - NAME_OFFSET)];
+            MemorySegment.copy(records, ValueLayout.JAVA_BYTE, at + NAME_OFFSET, name, 0, name.length);
+            if (!isDots(name)) {
+                int type = records.get(ValueLayout.JAVA_BYTE, at + NAME_OFFSET - 1);
+                items.add(new DirectoryItem(Bytes.wrap(name), Kind.ofDirectoryType(type)));
+            }
+        }
+    }
+
+    private static boolean isDots(byte[] name) {
+        return name[0] == '.' && (name.length == 1 || (name.length == 2 && name[1] == '.'));
+    }
+
+    /// Makes the names in the directory durable.
+    public void fsync() throws FolderException {
+        sync(SystemCall.FSYNC, "sync directory");
+    }
+
+    /// Makes all writes to the directory's file system durable.
+    void syncfs() throws FolderException {
+        sync(SystemCall.SYNCFS, "sync file system of");
+    }
+
+    private void sync(SystemCall call, String operation) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            NativeFolderRoot.require(NativeCalls.call(scratch, call, number), operation, path);
+        } finally {
+            scratches.give(scratch);
+            descriptor.release();
+        }
+    }
+
+    RelativePath path() {
+        return path;
+    }
+
+    Descriptor descriptor() {
+        return descriptor;
+    }
+
+    @Override
+    public void close() {
+        descriptor.close();
+    }
+}

@@ -1,0 +1,113 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes a node's writes to its folder and state directory durable.
+///
+/// The kernel reports a failed write only once, see syncfs(2). The next call succeeds although the bytes are lost,
+/// and the cache still contains them. So after one failure, nothing counts as durable in this process: it must
+/// end, and the next one checks all writes since the last successful sync.
+///
+/// Some disks report only during a sync that they are full (thin pools, NFS). The process then continues until
+/// there has been room for a while, since a new process would have the same problem. One call at a time.
+public final class Durability {
+    private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final Set<Errno> LOSSES =
+            EnumSet.of(Errno.DEVICE_FAILED, Errno.NO_SPACE, Errno.READ_ONLY, Errno.OTHER);
+
+    private static final Logger log = LoggerFactory.getLogger(Durability.class);
+
+    private final List<FolderRoot> roots;
+    private final LongSupplier clock;
+    private final Runnable inDoubt;
+    private final Consumer<IOException> mustEnd;
+    private @Nullable FolderException doubt;
+    private long fullNanos;
+
+    /// @param roots   directories on all file systems that the node writes to
+    /// @param clock   monotonic, nanoseconds
+    /// @param inDoubt called first after every failure that may have lost bytes
+    /// @param mustEnd called when the process has to end
+    public Durability(List<FolderRoot> roots, LongSupplier clock, Runnable inDoubt, Consumer<IOException> mustEnd) {
+        this.roots = List.copyOf(roots);
+        this.clock = clock;
+        this.inDoubt = inDoubt;
+        this.mustEnd = mustEnd;
+    }
+
+    /// @throws FolderException also if an earlier call has failed
+    public void sync() throws FolderException {
+        try {
+            for (FolderRoot root : roots) {
+                root.syncfs();
+            }
+        } catch (FolderException failure) {
+            if (LOSSES.contains(failure.errno())) {
+                doubt = failure;
+                fullNanos = clock.getAsLong();
+                inDoubt.run();
+                endUnless(failure.errno() == Errno.NO_SPACE, failure);
+            }
+            throw failure;
+        }
+        if (doubt != null) {
+            endUnless(clock.getAsLong() - fullNanos < ROOM_NANOS, doubt);
+            throw doubt;
+        }
+    }
+
+    private void endUnless(boolean isFull, FolderException failure) {
+        if (!isFull) {
+            mustEnd.accept(new IOException(
+                    "what was written in the last seconds may be lost: " + failure.getMessage()
+                            + "; the next start compares it with the other nodes",
+                    failure));
+        }
+    }
+
+    /// Drops the cached contents of recently changed files, so that they are next read from the disk.
+    ///
+    /// @param sinceNanos time of the oldest change, nanoseconds since 1970
+    public static void forgetCached(FolderRoot root, long sinceNanos) {
+        Deque<RelativePath> directories = new ArrayDeque<>(List.of(RelativePath.ROOT));
+        while (!directories.isEmpty()) {
+            RelativePath directory = directories.removeLast();
+            try {
+                root.look(directory, (item, stamp) -> {
+                    Kind kind = stamp == null ? item.kind() : stamp.kind();
+                    if (kind == Kind.DIRECTORY && item.isNameable()) {
+                        directories.addLast(directory.child(item.name()));
+                    } else if (stamp != null && kind == Kind.FILE && stamp.ctimeNanos() >= sinceNanos) {
+                        forgetCached(root, directory.child(item.name()));
+                    }
+                });
+            } catch (FolderException unreadable) {
+                log.atDebug()
+                        .addKeyValue("cause", unreadable.toString())
+                        .log("a directory's cached contents were not dropped");
+            }
+        }
+    }
+
+    private static void forgetCached(FolderRoot root, RelativePath path) {
+        try (FileHandle file = root.openRead(path)) {
+            file.forgetCached();
+        } catch (FolderException unreadable) {
+            log.atDebug().addKeyValue("cause", unreadable.toString()).log("a file's cached contents were not dropped");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.RelativePath;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The mounts below a folder, from proc_pid_mountinfo(5). Thread-safe.
+final class MountTable {
+    private static final Path TABLE = Path.of("/proc/self/mountinfo");
+    private static final int POINT = 4;
+    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
+
+    private final Path folder;
+    private List<Mounted> before;
+
+    /// @param number of the mount
+    private record Mounted(String number, RelativePath point) {}
+
+    MountTable(Path folder) {
+        this.folder = folder;
+        this.before = mounted();
+    }
+
+    /// Whether a file system was mounted or unmounted since the last call.
+    synchronized boolean refresh() {
+        List<Mounted> now = mounted();
+        boolean hasChanged = !now.equals(before);
+        before = now;
+        return hasChanged;
+    }
+
+    /// The mount points below the folder.
+    List<RelativePath> points() {
+        return mounted().stream().map(Mounted::point).distinct().toList();
+    }
+
+    private List<Mounted> mounted() {
+        try {
+            String path = text(PathBytes.of(folder.toRealPath()));
+            String above = path.endsWith("/") ? path : path + "/";
+            return Files.readString(TABLE, StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .map(line -> line.split(" "))
+                    .filter(words -> unescaped(words[POINT]).startsWith(above))
+                    .map(words ->
+                            new Mounted(words[0], path(unescaped(words[POINT]).substring(above.length()))))
+                    .toList();
+        } catch (IOException unknown) {
+            return List.of();
+        }
+    }
+
+    private static String text(Bytes bytes) {
+        return new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
+    }
+
+    private static RelativePath path(String text) {
+        return RelativePath.of(Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    private static String unescaped(String text) {
+        return OCTAL.matcher(text).replaceAll(MountTable::character);
+    }
+
+    private static String character(MatchResult octal) {
+        return Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(octal.group(1), 8)));
+    }
+}

@@ -1,0 +1,294 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The disks mounted on directories of a folder, including those that are away, that is, unmounted or hidden by
+/// another mount. Files on a disk that is away are not treated as deleted, and nothing is placed in its directory.
+/// Thread-safe.
+public final class MountedDisks {
+    private static final int NAMED_MAX = 3;
+    /// A directory in the root of each disk for staged and displaced files. Never replicated.
+    private static final Name HIDDEN = Name.of(".lockstep");
+
+    private final @Nullable DiskNumbers numbers;
+    private final @Nullable MountTable table;
+    /// Root directories of the known disks.
+    private final Set<RelativePath> tops = ConcurrentHashMap.newKeySet();
+    /// Disks that [#takeNew] has not returned yet.
+    private final Queue<RelativePath> found = new ConcurrentLinkedQueue<>();
+
+    private final Map<RelativePath, MountChange> away = new ConcurrentSkipListMap<>();
+    /// Disks that an administrator has given up, until the process ends.
+    private final Set<Map.Entry<RelativePath, MountChange>> accepted = ConcurrentHashMap.newKeySet();
+    /// Staging directories used in this run.
+    private final Set<RelativePath> used = ConcurrentHashMap.newKeySet();
+    /// Root directories of the disks that this node has written to since their last sync.
+    private final Set<RelativePath> written = ConcurrentHashMap.newKeySet();
+
+    /// A directory is on another file system than before. Numbers are those of [Stamp#device].
+    ///
+    /// @param around file system of the parent directory
+    public record MountChange(long before, long now, long around) {
+        private String reason(RelativePath path) {
+            return before != around && now == around
+                    ? "the disk of " + path + " is not mounted"
+                    : "another disk is mounted at " + path;
+        }
+    }
+
+    private MountedDisks(@Nullable DiskNumbers numbers, @Nullable MountTable table) {
+        this.numbers = numbers;
+        this.table = table;
+    }
+
+    static MountedDisks below(Path folder, DiskNumbers numbers) {
+        return new MountedDisks(numbers, new MountTable(folder));
+    }
+
+    /// For a folder on a single file system.
+    static MountedDisks none() {
+        return new MountedDisks(null, null);
+    }
+
+    /// Whether a disk is mounted at a directory or below it, or was mounted there and is away.
+    public boolean isAnyBelow(RelativePath directory) {
+        return Stream.concat(tops.stream(), away.keySet().stream()).anyMatch(top -> top.startsWith(directory));
+    }
+
+    /// The top directories of the disks that scans have found so far.
+    public Set<RelativePath> tops() {
+        return Set.copyOf(tops);
+    }
+
+    /// Whether a disk was mounted or unmounted since the last call.
+    public boolean haveChanged() {
+        return table != null && table.refresh();
+    }
+
+    /// The current stamp of a recorded directory.
+    ///
+    /// @param recorded its recorded stamp
+    /// @param around   file system of the parent directory
+    /// @param holdsAny whether the index has entries in it
+    /// @throws FolderException [Errno#OTHER_DEVICE] if the directory's disk is away
+    public @Nullable Stamp stat(
+            FolderRoot root, RelativePath path, Stamp recorded, long around, BooleanSupplier holdsAny)
+            throws FolderException {
+        Stamp now = root.stat(path);
+        if (now != null && isRenumbered(recorded, now)) {
+            if (recorded.device() == around) {
+                // A directory of the same disk that was mounted here had no number of its own.
+                accepted.add(Map.entry(path, new MountChange(around, now.device(), around)));
+            } else if (numbers != null) {
+                numbers.keep(now.device(), recorded.device());
+                now = root.stat(path);
+            }
+        }
+        MountChange change = new MountChange(recorded.device(), now == null ? around : now.device(), around);
+        if (isNone(change, now) || !holdsAny.getAsBoolean() || isAccepted(path, change)) {
+            // The disk that was given up may be mounted here again later, and then be unmounted.
+            accepted.removeIf(one -> one.getKey().equals(path)
+                    && one.getValue().before() == change.now()
+                    && change.before() != change.now());
+            away.remove(path);
+            if (now != null && now.device() != around && tops.add(path)) {
+                found.add(path);
+            }
+            return now;
+        }
+        away.put(path, change);
+        tops.remove(path);
+        throw FolderException.of(Errno.OTHER_DEVICE, "look at", path);
+    }
+
+    /// Whether it is the same disk with a number of the other type, see [DiskNumbers#MADE].
+    private static boolean isRenumbered(Stamp recorded, Stamp now) {
+        return now.device() != recorded.device()
+                && now.inode() == recorded.inode()
+                && now.birthNanos() == recorded.birthNanos()
+                && now.kind() == Kind.DIRECTORY
+                && (now.device() < DiskNumbers.MADE || recorded.device() < DiskNumbers.MADE);
+    }
+
+    /// Whether the change does not mean an unmounted disk. Unmounting leaves an empty directory, except on some
+    /// file systems that remove it. Overlayfs reports other device numbers for files, but not for directories.
+    private static boolean isNone(MountChange change, @Nullable Stamp now) {
+        return change.before() == change.now()
+                || (now == null && change.before() < DiskNumbers.MADE)
+                || (now != null && now.kind() != Kind.DIRECTORY && change.before() == change.around());
+    }
+
+    private boolean isAccepted(RelativePath path, MountChange change) {
+        return accepted.stream()
+                .anyMatch(one -> path.startsWith(one.getKey())
+                        && one.getValue().before() == change.before()
+                        && one.getValue().now() == change.now());
+    }
+
+    /// Whether missing entries count as deleted.
+    ///
+    /// @param path   of the outermost missing directory on one file system
+    /// @param change from that file system to the one of the innermost existing parent directory
+    public boolean judgeAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
+        boolean isDeletion = change.before() == change.now()
+                || isAccepted(path, change)
+                || (change.before() < DiskNumbers.MADE && root.stat(path) == null);
+        if (!isDeletion) {
+            away.put(path, change);
+        }
+        return isDeletion;
+    }
+
+    /// Gives up the disks at or below a directory that are away, after an administrator has confirmed it.
+    public void accept(RelativePath directory) {
+        away.forEach((path, change) -> {
+            if (path.startsWith(directory)) {
+                accepted.add(Map.entry(path, change));
+                away.remove(path);
+            }
+        });
+    }
+
+    // --- Lockstep's own files on each disk ---
+
+    /// Whether the path is reserved for Lockstep, in the root of the folder or of a disk in it.
+    public boolean isReserved(FolderRoot root, RelativePath path) {
+        return FolderRoot.isReserved(path)
+                || (path.depth() > 1 && path.name().equals(HIDDEN) && isTop(root, path.parent()));
+    }
+
+    /// Whether a directory is the mount point of a disk.
+    public static boolean isTop(FolderRoot root, RelativePath directory) {
+        try {
+            Stamp stamp = root.stat(directory);
+            Stamp above = root.stat(directory.parent());
+            return stamp != null && above != null && stamp.device() != above.device();
+        } catch (FolderException unreadable) {
+            return false;
+        }
+    }
+
+    /// The staging directory for a directory on another disk than the folder. It is in the root of that disk and
+    /// created if missing.
+    ///
+    /// @param device of the directory
+    public RelativePath staging(FolderRoot root, RelativePath directory, long device) throws FolderException {
+        RelativePath top = directory;
+        while (!top.isRoot() && !isTop(root, top)) {
+            top = top.parent();
+        }
+        RelativePath hidden = top.child(HIDDEN);
+        if (!top.isRoot() && root.stat(hidden) == null) {
+            root.mkdir(hidden, 0700);
+        }
+        Stamp made = root.stat(hidden);
+        if (made == null || made.device() != device) {
+            throw FolderException.of(Errno.OTHER_DEVICE, "stage in", hidden);
+        }
+        used.add(hidden);
+        written.add(top);
+        return hidden;
+    }
+
+    /// The staging directories that may have files.
+    public Set<RelativePath> stagingDirectories() {
+        return Set.copyOf(used);
+    }
+
+    interface Opener {
+        DirectoryHandle open(RelativePath point) throws FolderException;
+    }
+
+    /// Makes the writes to all mounted disks durable. Skips those that cannot be opened: any user can mount a file
+    /// system that only he may enter, or whose program has ended, see mount.fuse3(8).
+    ///
+    /// @throws FolderException also if this node wrote to a disk that has failed since
+    void sync(Opener opener) throws FolderException {
+        for (RelativePath point : points()) {
+            boolean isWritten = written.remove(point);
+            DirectoryHandle disk;
+            try {
+                disk = opener.open(point);
+            } catch (FolderException refused) {
+                boolean isLost = refused.errno() == Errno.DEVICE_FAILED && isWritten;
+                if (isLost || !isForeign(refused.errno())) {
+                    throw refused;
+                }
+                continue;
+            }
+            try (disk) {
+                disk.syncfs();
+            }
+        }
+    }
+
+    private static boolean isForeign(Errno errno) {
+        return errno == Errno.PERMISSION || errno == Errno.DEVICE_FAILED || NativeFolderRoot.isAbsence(errno);
+    }
+
+    /// Removes empty staging directories.
+    public void tidy(FolderRoot root) {
+        used.removeIf(hidden -> {
+            try {
+                root.rmdir(hidden);
+                return true;
+            } catch (FolderException refused) {
+                return refused.errno() != Errno.NOT_EMPTY;
+            }
+        });
+    }
+
+    /// The staging directory of a newly found disk, or null if there is none. It may be missing, or contain files
+    /// of the last run or mount.
+    public @Nullable RelativePath takeNew() {
+        RelativePath top = found.poll();
+        return top == null ? null : top.child(HIDDEN);
+    }
+
+    /// The directories on which disks are mounted.
+    List<RelativePath> points() {
+        return table == null ? List.of() : table.points();
+    }
+
+    /// Removes disks whose directory is no longer in the folder.
+    public void keepOnly(Predicate<RelativePath> isRecorded) {
+        away.keySet().removeIf(path -> !isRecorded.test(path));
+    }
+
+    /// Names the disks that are away, to show to the user; null if there are none.
+    public @Nullable String reason() {
+        return away.isEmpty()
+                ? null
+                : away.entrySet().stream()
+                        .limit(NAMED_MAX)
+                        .map(one -> one.getValue().reason(one.getKey()))
+                        .collect(Collectors.joining(", "));
+    }
+
+    /// The same for the disk that a path belongs to.
+    public @Nullable String reason(RelativePath path) {
+        for (Map.Entry<RelativePath, MountChange> one : away.entrySet()) {
+            if (path.startsWith(one.getKey())) {
+                return one.getValue().reason(one.getKey());
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,500 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.OpenFlags;
+import dev.lockstep.disk.linux.Scratch;
+import dev.lockstep.disk.linux.ScratchPool;
+import dev.lockstep.disk.linux.SystemCall;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
+
+/// An open regular file on Linux.
+final class NativeFileHandle implements FileHandle {
+    private static final long COPY_BYTES_MAX = 64L << 20;
+
+    private static final int SET_LEASE = 1024;
+    private static final int GET_LEASE = 1025;
+    private static final int WRITE = 2;
+    private static final int WRITE_AND_WAIT = 7;
+    private static final long TO_THE_END = 0;
+    private static final int LEASE_READ = 0;
+    private static final int LEASE_NONE = 2;
+    private static final int SIGNAL_IO = 29;
+
+    private static final int SEEK_DATA = 3;
+    private static final int SEEK_HOLE = 4;
+    /// ENXIO, of lseek(2) alone.
+    private static final int NO_MORE_DATA = 6;
+    private static final int DO_NOT_NEED = 4;
+
+    static {
+        // The kernel reports a broken lease by SIGIO, which would end the process.
+        NativeCalls.ignoreSignal(SIGNAL_IO);
+    }
+
+    private final RelativePath path;
+    private final ScratchPool scratches;
+    private final Descriptor descriptor;
+    private final DiskNumbers numbers;
+    private final boolean isWriting;
+    private boolean isLeased;
+
+    NativeFileHandle(
+            RelativePath path, ScratchPool scratches, Descriptor descriptor, DiskNumbers numbers, boolean isWriting) {
+        this.isWriting = isWriting;
+        this.path = path;
+        this.scratches = scratches;
+        this.descriptor = descriptor;
+        this.numbers = numbers;
+    }
+
+    /// Opens the regular file that `place` refers to.
+    ///
+    /// @param access flags; 0 for reading
+    /// @return a descriptor, or a negated errno
+    static int reopen(Scratch scratch, int place, int access) {
+        return open(scratch, place, scratch.putDescriptor(place), access);
+    }
+
+    /// Opens without blocking, and without changing the access time if that is permitted.
+    static int open(Scratch scratch, int directory, long name, int access) {
+        int flags = access | OpenFlags.NONBLOCK | OpenFlags.CLOSE_ON_EXEC;
+        int number = NativeCalls.openat(scratch, directory, name, flags | OpenFlags.NO_ACCESS_TIME, 0);
+        boolean isForeign = number < 0 && Errno.of(-number) == Errno.PERMISSION;
+        return isForeign ? NativeCalls.openat(scratch, directory, name, flags, 0) : number;
+    }
+
+    @Override
+    public RelativePath path() {
+        return path;
+    }
+
+    @Override
+    public Stamp stamp() throws FolderException {
+        return stamp(numbers::stamp);
+    }
+
+    @Override
+    public List<String> writingPrograms() throws FolderException {
+        return ProcWriters.programs(deviceStamp());
+    }
+
+    /// With the kernel's device number.
+    Stamp deviceStamp() throws FolderException {
+        return stamp(Statx::stamp);
+    }
+
+    private Stamp stamp(Function<MemorySegment, Stamp> reading) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            NativeFolderRoot.require(Statx.readOpen(scratch, number), "stat", path);
+            return reading.apply(scratch.struct());
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public Stamp stampWithLists() throws FolderException {
+        Stamp stamp = stamp();
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            ListAttributes.Call get =
+                    (name, value, size) -> NativeCalls.call(scratch, SystemCall.FGETXATTR, number, name, value, size);
+            return stamp.having(ListAttributes.read(scratch, Kind.FILE, get, path));
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public int read(ByteBuffer target, long offset) throws FolderException {
+        if (!target.hasRemaining()) {
+            return 0;
+        }
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            MemorySegment into = target.isDirect() ? MemorySegment.ofBuffer(target) : scratch.io();
+            int wanted = (int) Math.min(target.remaining(), into.byteSize());
+            long got = NativeCalls.call(scratch, SystemCall.PREAD64, number, into.address(), wanted, offset);
+            int bytes = (int) NativeFolderRoot.require(got, "read", path);
+            if (target.isDirect()) {
+                target.position(target.position() + bytes);
+            } else {
+                target.put(into.asSlice(0, bytes).asByteBuffer());
+            }
+            return bytes == 0 ? -1 : bytes;
+        } finally {
+            Reference.reachabilityFence(target);
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void forgetCached() throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            NativeFolderRoot.require(
+                    NativeCalls.call(scratch, SystemCall.FADVISE64, number, 0, 0, DO_NOT_NEED), "reread", path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void write(ByteBuffer source, long offset) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long at = offset;
+            while (source.hasRemaining()) {
+                at += writeOnce(scratch, number, source, at);
+            }
+        } finally {
+            Reference.reachabilityFence(source);
+            give(scratch);
+        }
+    }
+
+    private int writeOnce(Scratch scratch, int number, ByteBuffer source, long offset) throws FolderException {
+        MemorySegment from = MemorySegment.ofBuffer(source);
+        if (!source.isDirect()) {
+            long part = Math.min(from.byteSize(), Scratch.IO_BYTES);
+            from = scratch.io().copyFrom(from.asSlice(0, part)).asSlice(0, part);
+        }
+        long put = NativeCalls.call(scratch, SystemCall.PWRITE64, number, from.address(), from.byteSize(), offset);
+        int bytes = (int) NativeFolderRoot.require(put, "write", path);
+        source.position(source.position() + bytes);
+        return bytes;
+    }
+
+    @Override
+    public long copyTo(FileHandle other, long bytes) throws FolderException {
+        NativeFileHandle target = nativeHandle(other);
+        long end = Math.min(bytes, stamp().sizeBytes());
+        long at = seek(SEEK_DATA, 0, end);
+        while (at < end) {
+            long hole = seek(SEEK_HOLE, at, end);
+            long done = copyTo(target, at, hole - at);
+            if (done < hole - at) {
+                return at + done;
+            }
+            at = seek(SEEK_DATA, hole, end);
+        }
+        if (target.stamp().sizeBytes() < end) {
+            target.truncate(end);
+        }
+        return end;
+    }
+
+    @Override
+    public long dataBytes() throws FolderException {
+        long end = stamp().sizeBytes();
+        long bytes = 0;
+        long at = seek(SEEK_DATA, 0, end);
+        while (at < end) {
+            long hole = seek(SEEK_HOLE, at, end);
+            bytes += hole - at;
+            at = seek(SEEK_DATA, hole, end);
+        }
+        return bytes;
+    }
+
+    /// The offset of the next data or hole at or after `offset`; `end` if there is none.
+    private long seek(int what, long offset, long end) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long found = NativeCalls.call(scratch, SystemCall.LSEEK, number, offset, what, 0);
+            if (found == -NO_MORE_DATA) {
+                return end;
+            }
+            // File systems without this call report everything as data.
+            boolean isUnknown = found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED;
+            return isUnknown ? (what == SEEK_DATA ? offset : end) : clamped(found, end);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    private long clamped(long found, long end) throws FolderException {
+        return Math.min(NativeFolderRoot.require(found, "seek in", path), end);
+    }
+
+    private long copyTo(NativeFileHandle target, long offset, long bytes) throws FolderException {
+        int from = descriptor.acquire();
+        int to = target.descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long done = 0;
+            boolean isInKernel = true;
+            while (done < bytes) {
+                long left = bytes - done;
+                long step = isInKernel
+                        ? copyInKernel(scratch, from, to, offset + done, left)
+                        : copyThrough(scratch, from, target, offset + done, left);
+                if (step < 0 && isInKernel) {
+                    isInKernel = false;
+                } else if (NativeFolderRoot.require(step, "copy", path) == 0) {
+                    break;
+                } else {
+                    done += step;
+                }
+            }
+            return done;
+        } finally {
+            target.descriptor.release();
+            give(scratch);
+        }
+    }
+
+    private static NativeFileHandle nativeHandle(FileHandle handle) {
+        if (handle instanceof NativeFileHandle isNative) {
+            return isNative;
+        }
+        throw new IllegalArgumentException("a handle of another sort of folder: " + handle);
+    }
+
+    private static long copyInKernel(Scratch scratch, int from, int to, long offset, long bytes) {
+        MemorySegment offsets = scratch.struct();
+        offsets.set(ValueLayout.JAVA_LONG, 0, offset);
+        offsets.set(ValueLayout.JAVA_LONG, 8, offset);
+        return NativeCalls.call(
+                scratch,
+                SystemCall.COPY_FILE_RANGE,
+                from,
+                offsets.address(),
+                to,
+                offsets.address() + 8,
+                Math.min(bytes, COPY_BYTES_MAX),
+                0);
+    }
+
+    private long copyThrough(Scratch scratch, int from, NativeFileHandle target, long offset, long bytes)
+            throws FolderException {
+        MemorySegment io = scratch.io();
+        long wanted = Math.min(bytes, io.byteSize());
+        long got = NativeCalls.call(scratch, SystemCall.PREAD64, from, io.address(), wanted, offset);
+        if (got > 0) {
+            target.write(io.asSlice(0, got).asByteBuffer(), offset);
+        }
+        return got;
+    }
+
+    @Override
+    public void truncate(long sizeBytes) throws FolderException {
+        act("truncate", SystemCall.FTRUNCATE, sizeBytes);
+    }
+
+    @Override
+    public boolean chown(int owner, int group) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            return NativeFolderRoot.isAllowed(
+                    NativeCalls.call(scratch, SystemCall.FCHOWN, number, owner, group, 0), "set owner of", path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void setMode(int mode) throws FolderException {
+        if ((mode & ~0777) != 0) {
+            throw new IllegalArgumentException("not permission bits: 0" + Integer.toOctalString(mode));
+        }
+        act("set mode of", SystemCall.FCHMOD, mode);
+    }
+
+    @Override
+    public boolean setLists(int mode, String lists) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            ListAttributes.Call set = (name, value, size) ->
+                    NativeCalls.call(scratch, SystemCall.FSETXATTR, number, name, value, size, 0, 0);
+            return ListAttributes.write(scratch, Kind.FILE, mode, lists, set, path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void setKept(KeptAttributes attributes) {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            attributes.write(
+                    scratch,
+                    SystemCall.FSETXATTR,
+                    (set, name, value, size) -> NativeCalls.call(scratch, set, number, name, value, size, 0, 0));
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void setMtime(long mtimeNanos) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long times = Statx.putMtime(scratch, mtimeNanos);
+            NativeFolderRoot.require(
+                    NativeCalls.call(scratch, SystemCall.UTIMENSAT, number, 0, times, 0), "set mtime of", path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public void fsync() throws FolderException {
+        act("sync", SystemCall.FSYNC, 0);
+    }
+
+    @Override
+    public void datasync() throws FolderException {
+        act("sync content of", SystemCall.FDATASYNC, 0);
+    }
+
+    @Override
+    public boolean hasOpenWriters() throws FolderException {
+        boolean hasWriters = !tryToHoldOffWriters();
+        if (isLeased) {
+            release();
+        }
+        return hasWriters;
+    }
+
+    @Override
+    public boolean tryToHoldOffWriters() throws FolderException {
+        try {
+            isLeased = lease();
+            return isLeased;
+        } catch (FolderException refused) {
+            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
+                throw refused;
+            }
+            return switch (ProcWriters.of(deviceStamp())) {
+                case SOME -> false;
+                case NONE -> true;
+                case UNKNOWN -> throw refused;
+            };
+        }
+    }
+
+    @Override
+    public void exposeMappedWrites(long offset, long bytes) throws FolderException {
+        writeOut(offset, bytes, WRITE_AND_WAIT);
+    }
+
+    @Override
+    public void beginToSync() throws FolderException {
+        writeOut(0, TO_THE_END, WRITE);
+    }
+
+    @Override
+    public void awaitWritten() throws FolderException {
+        writeOut(0, TO_THE_END, WRITE_AND_WAIT);
+    }
+
+    private void writeOut(long offset, long bytes, int how) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            NativeFolderRoot.require(
+                    NativeCalls.call(scratch, SystemCall.SYNC_FILE_RANGE, number, offset, bytes, how),
+                    "write out",
+                    path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    private boolean lease() throws FolderException {
+        if (isWriting) {
+            throw new IllegalStateException("the handle itself writes: " + path);
+        }
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long leased = NativeCalls.call(scratch, SystemCall.FCNTL, number, SET_LEASE, LEASE_READ, 0);
+            if (leased < 0 && Errno.of((int) -leased) == Errno.TRY_AGAIN) {
+                return false;
+            }
+            NativeFolderRoot.require(leased, "lease", path);
+            return true;
+        } finally {
+            give(scratch);
+        }
+    }
+
+    /// Closing the handle releases the lease, too.
+    private void release() throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            control(scratch, number, SET_LEASE, LEASE_NONE);
+            isLeased = false;
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public boolean isLeased() {
+        return isLeased;
+    }
+
+    @Override
+    public boolean isAwaited() throws FolderException {
+        if (!isLeased) {
+            return false;
+        }
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            long lease = NativeCalls.call(scratch, SystemCall.FCNTL, number, GET_LEASE, 0, 0);
+            return NativeFolderRoot.require(lease, "lease", path) != LEASE_READ;
+        } finally {
+            give(scratch);
+        }
+    }
+
+    private void control(Scratch scratch, int number, int command, int argument) throws FolderException {
+        NativeFolderRoot.require(
+                NativeCalls.call(scratch, SystemCall.FCNTL, number, command, argument, 0), "lease", path);
+    }
+
+    private void act(String operation, SystemCall call, long argument) throws FolderException {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            NativeFolderRoot.require(NativeCalls.call(scratch, call, number, argument), operation, path);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    private void give(Scratch scratch) {
+        scratches.give(scratch);
+        descriptor.release();
+    }
+
+    @Override
+    public void close() {
+        descriptor.close();
+    }
+}

@@ -1,0 +1,720 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.ClosedDirectories.Directory;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.FreeSpace;
+import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.OpenFlags;
+import dev.lockstep.disk.linux.Scratch;
+import dev.lockstep.disk.linux.ScratchPool;
+import dev.lockstep.disk.linux.SystemCall;
+import dev.lockstep.replication.watch.RecentPaths.Look;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// A folder on Linux. Every operation resolves the parent of its path from the open descriptor by openat2(2),
+/// without leaving the folder or following symlinks; on older kernels, component by component.
+///
+/// Calls block their platform thread, or the carrier of their virtual thread, while the disk works: use a platform
+/// thread for syncs and large copies.
+public final class NativeFolderRoot implements FolderRoot {
+    private static final int REMOVE_DIRECTORY = 0x200;
+    private static final int WORKING_DIRECTORY = -100;
+    private static final int PERMISSION_BITS = 0777;
+    private static final long XFS = 0x58465342L;
+    private static final long F2FS = 0xF2F52010L;
+
+    private final Path location;
+    private final ScratchPool scratches;
+    private final Descriptor descriptor;
+    private final Descent descent;
+    private final DiskNumbers numbers;
+    private final MountedDisks disks;
+    private final Map<Thread, OpenDirectories> kept = new ConcurrentHashMap<>();
+
+    private NativeFolderRoot(
+            Path location, ScratchPool scratches, Descriptor descriptor, Descent descent, DiskNumbers numbers) {
+        this.location = location;
+        this.scratches = scratches;
+        this.descriptor = descriptor;
+        this.descent = descent;
+        this.numbers = numbers;
+        this.disks = MountedDisks.below(location, numbers);
+    }
+
+    /// Opens an existing directory. Symlinks in `dir` itself are resolved once, now.
+    ///
+    /// @throws FolderException [Errno#NOT_FOUND], [Errno#NOT_DIRECTORY], [Errno#PERMISSION]
+    public static NativeFolderRoot open(Path dir) throws FolderException {
+        return open(dir, true);
+    }
+
+    /// @param isKernelWalking false to use the method for kernels without openat2(2)
+    static NativeFolderRoot open(Path dir, boolean isKernelWalking) throws FolderException {
+        ScratchPool scratches = new ScratchPool();
+        Scratch scratch = scratches.take();
+        int flags = OpenFlags.DIRECTORY | OpenFlags.CLOSE_ON_EXEC;
+        long path = scratch.put(PathBytes.of(dir.toAbsolutePath()));
+        int number = NativeCalls.openat(scratch, WORKING_DIRECTORY, path, flags, 0);
+        if (number < 0) {
+            throw FolderException.of(-number, "open folder", dir);
+        }
+        Descent descent = isKernelWalking ? Descent.on(scratch, number) : Descent.componentWise();
+        require(Statx.readOpen(scratch, number), "stat", dir);
+        DiskNumbers numbers = new DiskNumbers(scratch.struct());
+        scratches.give(scratch);
+        Descriptor descriptor = new Descriptor(number, dir, scratches);
+        return new NativeFolderRoot(dir, scratches, descriptor, descent, numbers);
+    }
+
+    @Override
+    public Path location() {
+        return location;
+    }
+
+    @Override
+    public boolean isInPlace() throws IOException {
+        if (!Files.isDirectory(location)) {
+            return false;
+        }
+        try (NativeFolderRoot now = open(location)) {
+            return now.deviceStamp().isSameInode(deviceStamp());
+        } catch (FolderException gone) {
+            if (gone.errno() == Errno.NOT_FOUND || gone.errno() == Errno.NOT_DIRECTORY) {
+                return false;
+            }
+            throw gone;
+        }
+    }
+
+    long uniqueMount() throws FolderException {
+        return within(scratch -> {
+            require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
+            return Statx.uniqueMount(scratch.struct());
+        });
+    }
+
+    /// The stamp of the root, with the kernel's device number.
+    private Stamp deviceStamp() throws FolderException {
+        return within(scratch -> {
+            require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
+            return Statx.stamp(scratch.struct());
+        });
+    }
+
+    @Override
+    public MountedDisks disks() {
+        return disks;
+    }
+
+    @Override
+    public @Nullable Bytes marker() throws FolderException {
+        return this.<@Nullable Bytes>within(scratch -> OwnAttribute.MARKER.read(scratch, descriptor.held(), location));
+    }
+
+    @Override
+    public void setMarker(Bytes text) throws FolderException {
+        within(scratch -> OwnAttribute.MARKER.write(scratch, descriptor.held(), text, location));
+        fsyncDirectory(RelativePath.ROOT);
+    }
+
+    @Override
+    public @Nullable Bytes ageNote(RelativePath directory) throws FolderException {
+        if (directory.isRoot()) {
+            return this.<@Nullable Bytes>within(scratch -> OwnAttribute.AGE.read(scratch, descriptor.held(), location));
+        }
+        try (DirectoryHandle top = openDirectory(directory)) {
+            return this.<@Nullable Bytes>within(
+                    scratch -> OwnAttribute.AGE.read(scratch, top.descriptor().held(), location));
+        }
+    }
+
+    @Override
+    public void setAgeNote(RelativePath directory, Bytes text) throws FolderException {
+        try (DirectoryHandle top = openDirectory(directory)) {
+            within(scratch -> OwnAttribute.AGE.write(scratch, top.descriptor().held(), text, location));
+        }
+    }
+
+    @Override
+    public Stay stay() {
+        OpenDirectories open = new OpenDirectories(scratches);
+        kept.put(Thread.currentThread(), open);
+        return () -> {
+            kept.remove(Thread.currentThread(), open);
+            open.close();
+        };
+    }
+
+    // --- reading ---
+
+    @Override
+    public @Nullable Stamp stat(RelativePath path) throws FolderException {
+        return this.<@Nullable Stamp>within(scratch -> {
+            int result = path.isRoot()
+                    ? Statx.readOpen(scratch, descriptor.held())
+                    : (int) atParent(scratch, path, parent -> Statx.read(scratch, parent, scratch.put(path.name())));
+            if (result >= 0) {
+                if (numbers.isNew(scratch.struct())) {
+                    numbers.add(scratch.struct(), fileSystemId(path));
+                }
+                return numbers.stamp(scratch.struct());
+            }
+            if (isAbsence(Errno.of(-result))) {
+                return null;
+            }
+            throw FolderException.of(-result, "stat", path);
+        });
+    }
+
+    /// An id of the file system that contains a directory; 0 if it only has a device number.
+    private long fileSystemId(RelativePath path) throws FolderException {
+        return within(scratch -> {
+            int place = open(scratch, path, OpenFlags.PLACE, 0);
+            require(place, "open", path);
+            try {
+                MemorySegment statfs = scratch.struct();
+                require(NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()), "identify", path);
+                long type = statfs.get(ValueLayout.JAVA_LONG, 0);
+                return type == XFS || type == F2FS ? 0 : statfs.get(ValueLayout.JAVA_LONG, 56);
+            } finally {
+                NativeCalls.close(scratch, place);
+            }
+        });
+    }
+
+    @Override
+    public @Nullable Stamp statWithLists(RelativePath path) throws FolderException {
+        Stamp stamp = stat(path);
+        if (stamp == null || (stamp.kind() != Kind.FILE && stamp.kind() != Kind.DIRECTORY)) {
+            return stamp;
+        }
+        return within(scratch -> {
+            ListAttributes.Call get = (name, value, size) -> atParent(
+                    scratch,
+                    path,
+                    parent -> NativeCalls.call(
+                            scratch, SystemCall.LGETXATTR, scratch.putBelow(parent, path.name()), name, value, size));
+            return stamp.having(ListAttributes.read(scratch, stamp.kind(), get, path));
+        });
+    }
+
+    @Override
+    public KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {
+        return within(scratch -> {
+            KeptAttributes.Call call = (get, name, value, size) -> atParent(scratch, path, parent -> {
+                long of = isNew ? scratch.putDescriptor(parent) : scratch.putBelow(parent, path.name());
+                return NativeCalls.call(scratch, get, of, name, value, size);
+            });
+            return isNew ? KeptAttributes.readLabel(scratch, call) : KeptAttributes.read(scratch, call);
+        });
+    }
+
+    static boolean isAbsence(Errno errno) {
+        return errno == Errno.NOT_FOUND || errno == Errno.NOT_DIRECTORY || errno == Errno.LOOP;
+    }
+
+    @Override
+    public List<DirectoryItem> list(RelativePath directory) throws FolderException {
+        try (DirectoryHandle handle = openDirectory(directory)) {
+            return handle.list();
+        }
+    }
+
+    @Override
+    public void forEachItem(RelativePath directory, ItemVisitor visitor) throws IOException {
+        try (DirectoryHandle handle = openDirectory(directory)) {
+            List<DirectoryItem> items = new ArrayList<>();
+            while (handle.readNext(items)) {
+                for (DirectoryItem item : items) {
+                    if (!visitor.visit(item)) {
+                        return;
+                    }
+                }
+                items.clear();
+            }
+        }
+    }
+
+    @Override
+    public void look(RelativePath directory, Look look) throws FolderException {
+        try (DirectoryHandle handle = openDirectory(directory)) {
+            handle.look(look);
+        }
+    }
+
+    /// Opens a directory for listing, watching and syncing.
+    public DirectoryHandle openDirectory(RelativePath directory) throws FolderException {
+        return within(scratch -> {
+            int number = open(scratch, directory, OpenFlags.READ_DIRECTORY, 0);
+            require(number, "open directory", directory);
+            return new DirectoryHandle(directory, scratches, new Descriptor(number, directory, scratches), numbers);
+        });
+    }
+
+    @Override
+    public Bytes readlink(RelativePath path) throws FolderException {
+        return within(scratch -> {
+            MemorySegment target = scratch.io();
+            long size = atParent(
+                    scratch,
+                    path,
+                    parent -> NativeCalls.call(
+                            scratch,
+                            SystemCall.READLINKAT,
+                            parent,
+                            scratch.put(path.name()),
+                            target.address(),
+                            Scratch.PATH_BYTES_MAX));
+            require(size, "read symlink", path);
+            return Bytes.wrap(target.asSlice(0, size).toArray(ValueLayout.JAVA_BYTE));
+        });
+    }
+
+    @Override
+    public FreeSpace freeSpace() throws FolderException {
+        return within(scratch -> {
+            MemorySegment statfs = scratch.struct();
+            require(
+                    NativeCalls.call(scratch, SystemCall.FSTATFS, descriptor.held(), statfs.address()),
+                    "measure space of",
+                    RelativePath.ROOT);
+            long blockBytes = statfs.get(ValueLayout.JAVA_LONG, 72);
+            return new FreeSpace(
+                    statfs.get(ValueLayout.JAVA_LONG, 16) * blockBytes,
+                    statfs.get(ValueLayout.JAVA_LONG, 32) * blockBytes,
+                    statfs.get(ValueLayout.JAVA_LONG, 48),
+                    statfs.get(ValueLayout.JAVA_LONG, 40));
+        });
+    }
+
+    // --- files ---
+
+    @Override
+    public NativeFileHandle openRead(RelativePath path) throws FolderException {
+        return openRegular(path, 0);
+    }
+
+    @Override
+    public FileHandle openFound(RelativePath path) throws FolderException {
+        return openDirectly(path, 0);
+    }
+
+    private FileHandle openDirectly(RelativePath path, int access) throws FolderException {
+        return within(scratch -> {
+            int flags = access | OpenFlags.NO_FOLLOW | OpenFlags.NO_TERMINAL;
+            long number = atParent(
+                    scratch, path, parent -> NativeFileHandle.open(scratch, parent, scratch.put(path.name()), flags));
+            return new NativeFileHandle(
+                    path,
+                    scratches,
+                    new Descriptor((int) require(number, "open", path), path, scratches),
+                    numbers,
+                    access != 0);
+        });
+    }
+
+    @Override
+    public FileHandle openAppend(RelativePath path) throws FolderException {
+        return openRegular(path, OpenFlags.READ_WRITE | OpenFlags.APPEND);
+    }
+
+    @Override
+    public FileHandle openWrite(RelativePath path) throws FolderException {
+        return openDirectly(path, OpenFlags.READ_WRITE);
+    }
+
+    private NativeFileHandle openRegular(RelativePath path, int access) throws FolderException {
+        return within(scratch -> {
+            int place = open(scratch, path, OpenFlags.PLACE, 0);
+            require(place, "open", path);
+            try {
+                requireRegular(scratch, place, path);
+                int number = NativeFileHandle.reopen(scratch, place, access);
+                require(number, "open", path);
+                return new NativeFileHandle(
+                        path, scratches, new Descriptor(number, path, scratches), numbers, access != 0);
+            } finally {
+                NativeCalls.close(scratch, place);
+            }
+        });
+    }
+
+    private static void requireRegular(Scratch scratch, int place, RelativePath path) throws FolderException {
+        require(Statx.readOpen(scratch, place), "stat", path);
+        switch (Statx.stamp(scratch.struct()).kind()) {
+            case FILE -> {}
+            case DIRECTORY -> throw FolderException.of(Errno.IS_DIRECTORY, "open", path);
+            case SYMLINK -> throw FolderException.of(Errno.LOOP, "open", path);
+            case SPECIAL -> throw FolderException.of(Errno.NOT_REGULAR, "open", path);
+        }
+    }
+
+    @Override
+    public NativeFileHandle createExclusive(RelativePath path, int mode) throws FolderException {
+        requirePermissionBits(mode);
+        requireNamed(path);
+        int flags = OpenFlags.READ_WRITE
+                | OpenFlags.CREATE
+                | OpenFlags.EXCLUSIVE
+                | OpenFlags.NO_FOLLOW
+                | OpenFlags.CLOSE_ON_EXEC;
+        return within(scratch -> {
+            int number = open(scratch, path, flags, 0600);
+            require(number, "create", path);
+            Descriptor file = new Descriptor(number, path, scratches);
+            long done = mode == 0600 ? 0 : NativeCalls.call(scratch, SystemCall.FCHMOD, number, mode);
+            if (done < 0) {
+                file.close();
+            }
+            require(done, "set mode of", path);
+            return new NativeFileHandle(path, scratches, file, numbers, true);
+        });
+    }
+
+    // --- names ---
+
+    @Override
+    public void mkdir(RelativePath path, int mode) throws FolderException {
+        requirePermissionBits(mode);
+        act(
+                "make directory",
+                path,
+                (scratch, parent) -> NativeCalls.call(
+                        scratch, SystemCall.MKDIRAT, parent, scratch.put(path.name()), mode & 0700, 0));
+        if (mode != (mode & 0700)) {
+            chmod(path, mode);
+        }
+    }
+
+    @Override
+    public void rmdir(RelativePath path) throws FolderException {
+        renamed(path);
+        act(
+                "remove directory",
+                path,
+                (scratch, parent) -> NativeCalls.call(
+                        scratch, SystemCall.UNLINKAT, parent, scratch.put(path.name()), REMOVE_DIRECTORY, 0));
+    }
+
+    @Override
+    public void unlink(RelativePath path) throws FolderException {
+        act(
+                "remove",
+                path,
+                (scratch, parent) ->
+                        NativeCalls.call(scratch, SystemCall.UNLINKAT, parent, scratch.put(path.name()), 0, 0));
+    }
+
+    @Override
+    public void symlink(Bytes target, RelativePath path) throws FolderException {
+        requireLinkTarget(target);
+        act(
+                "make symlink",
+                path,
+                (scratch, parent) -> NativeCalls.call(
+                        scratch, SystemCall.SYMLINKAT, scratch.putSecond(target), parent, scratch.put(path.name()), 0));
+    }
+
+    @Override
+    public void rename(RelativePath source, FolderRoot to, RelativePath target, RenameMode mode)
+            throws FolderException {
+        NativeFolderRoot other = nativeRoot(to);
+        // Moving a directory changes its entry `..`, so the directory itself must be writable.
+        ClosedDirectories.pass(
+                () -> actOnTwo("rename", SystemCall.RENAMEAT2, source, other, target, mode.flags()),
+                () -> List.of(
+                        Directory.above(this, source),
+                        Directory.above(other, target),
+                        new Directory(this, source, other, target),
+                        new Directory(other, target, this, source)));
+        renamed(source);
+        other.renamed(target);
+    }
+
+    /// The path may lead to another directory now.
+    private void renamed(RelativePath path) {
+        OpenDirectories open = kept.get(Thread.currentThread());
+        if (open != null) {
+            open.forget(path);
+        }
+    }
+
+    @Override
+    public void announce(RelativePath path) throws FolderException {
+        boolean _ = within(scratch -> {
+            int place = open(scratch, path, OpenFlags.PLACE, 0);
+            boolean isFile = place >= 0
+                    && Statx.readOpen(scratch, place) >= 0
+                    && isFileButNoProgram(Statx.stamp(scratch.struct()), path);
+            int flags = OpenFlags.WRITE_ONLY | OpenFlags.NONBLOCK | OpenFlags.CLOSE_ON_EXEC;
+            int number = isFile ? NativeCalls.openat(scratch, place, scratch.putDescriptor(place), flags, 0) : -1;
+            for (int open : new int[] {number, place}) {
+                if (open >= 0) {
+                    NativeCalls.close(scratch, open);
+                }
+            }
+            return isFile;
+        });
+    }
+
+    /// Samba marks ordinary documents as executable, so the first bytes decide.
+    private boolean isFileButNoProgram(Stamp stamp, RelativePath path) {
+        if (stamp.kind() != Kind.FILE || (stamp.mode() & 0111) == 0) {
+            return stamp.kind() == Kind.FILE;
+        }
+        ByteBuffer first = ByteBuffer.allocate(4);
+        try (FileHandle file = openRead(path)) {
+            int _ = file.read(first, 0);
+        } catch (FolderException unreadable) {
+            return false;
+        }
+        String magic = new String(first.array(), StandardCharsets.ISO_8859_1);
+        return !magic.startsWith("#!") && !magic.equals("\177ELF");
+    }
+
+    @Override
+    public void link(RelativePath existing, FolderRoot to, RelativePath added) throws FolderException {
+        actOnTwo("link", SystemCall.LINKAT, existing, nativeRoot(to), added, 0);
+    }
+
+    @Override
+    public boolean joinQuota(RelativePath file, FolderRoot to, RelativePath directory) throws FolderException {
+        return DirectoryQuota.join(this, file, nativeRoot(to), directory);
+    }
+
+    private static NativeFolderRoot nativeRoot(FolderRoot root) {
+        if (root instanceof NativeFolderRoot isNative) {
+            return isNative;
+        }
+        throw new IllegalArgumentException("a root of another sort: " + root);
+    }
+
+    @Override
+    public long clockTickNanos(RelativePath directory) throws FolderException {
+        RelativePath probe = directory.child(Name.of("probe-clock-" + Long.toHexString(System.nanoTime())));
+        try (NativeFileHandle file = createExclusive(probe, 0600)) {
+            return ClockTick.measure(file);
+        } finally {
+            unlink(probe);
+        }
+    }
+
+    // --- attributes ---
+
+    @Override
+    public Rights rights(RelativePath path, Stamp expected) {
+        return new PathRights(this, path, expected);
+    }
+
+    @Override
+    public void chmod(RelativePath path, int mode) throws FolderException {
+        atPlace("set mode of", path, null, (scratch, place, stamp) -> {
+            PathRights.chmod(scratch, place, stamp, mode, path);
+            return true;
+        });
+    }
+
+    interface AtName<T> {
+        T on(Scratch scratch, int place, Stamp stamp) throws FolderException;
+    }
+
+    /// Opens an entry of any type without access to its content, and runs an action on it.
+    ///
+    /// @param expected the inode that the path must lead to; null for any
+    <T> T atPlace(String operation, RelativePath path, @Nullable Stamp expected, AtName<T> action)
+            throws FolderException {
+        return within(scratch -> {
+            int place = open(scratch, path, OpenFlags.PLACE, 0);
+            require(place, operation, path);
+            try {
+                require(Statx.readOpen(scratch, place), "stat", path);
+                Stamp stamp = numbers.stamp(scratch.struct());
+                if (expected != null && !stamp.isSameInode(expected)) {
+                    throw FolderException.of(Errno.NOT_FOUND, operation, path);
+                }
+                return action.on(scratch, place, stamp);
+            } finally {
+                NativeCalls.close(scratch, place);
+            }
+        });
+    }
+
+    /// @param result of a call that may lack permission, or support by the file system
+    static boolean isAllowed(long result, String operation, Object path) throws FolderException {
+        Errno errno = result < 0 ? Errno.of((int) -result) : null;
+        if (errno == Errno.PERMISSION || errno == Errno.UNSUPPORTED) {
+            return false;
+        }
+        require(result, operation, path);
+        return true;
+    }
+
+    @Override
+    public void setMtime(RelativePath path, long mtimeNanos) throws FolderException {
+        act(
+                "set mtime of",
+                path,
+                (scratch, parent) -> NativeCalls.call(
+                        scratch,
+                        SystemCall.UTIMENSAT,
+                        parent,
+                        scratch.put(path.name()),
+                        Statx.putMtime(scratch, mtimeNanos),
+                        Statx.NO_FOLLOW));
+    }
+
+    // --- durability ---
+
+    @Override
+    public void syncfs() throws FolderException {
+        within(scratch -> require(
+                NativeCalls.call(scratch, SystemCall.SYNCFS, descriptor.held()), "sync file system of", location));
+        disks.sync(this::openDirectory);
+    }
+
+    @Override
+    public void fsyncDirectory(RelativePath directory) throws FolderException {
+        try (DirectoryHandle handle = openDirectory(directory)) {
+            handle.fsync();
+        }
+    }
+
+    @Override
+    public void close() {
+        descriptor.close();
+    }
+
+    @Override
+    public String toString() {
+        return location.toString();
+    }
+
+    // --- calls ---
+
+    private interface Call<T extends @Nullable Object> {
+        T on(Scratch scratch) throws FolderException;
+    }
+
+    private interface Act {
+        long on(Scratch scratch, int parent);
+    }
+
+    private interface AtParent {
+        long on(int parent);
+    }
+
+    /// Runs a call with a scratch, and keeps the root open during the call.
+    private <T extends @Nullable Object> T within(Call<T> call) throws FolderException {
+        descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            return call.on(scratch);
+        } finally {
+            scratches.give(scratch);
+            descriptor.release();
+        }
+    }
+
+    private void act(String operation, RelativePath path, Act act) throws FolderException {
+        ClosedDirectories.pass(
+                () -> within(scratch ->
+                        require(atParent(scratch, path, parent -> act.on(scratch, parent)), operation, path)),
+                () -> List.of(Directory.above(this, path)));
+    }
+
+    private void actOnTwo(
+            String operation, SystemCall call, RelativePath source, NativeFolderRoot to, RelativePath target, int flags)
+            throws FolderException {
+        within(outer -> to.within(inner -> {
+            long result = atParent(
+                    outer,
+                    source,
+                    sourceParent -> to.atParent(
+                            inner,
+                            target,
+                            targetParent -> NativeCalls.call(
+                                    inner,
+                                    call,
+                                    sourceParent,
+                                    outer.put(source.name()),
+                                    targetParent,
+                                    inner.put(target.name()),
+                                    flags,
+                                    0)));
+            return result < 0 ? require(result, operation, source + " -> " + target) : result;
+        }));
+    }
+
+    /// Opens the parent of `path` and runs `action` there.
+    ///
+    /// @return the result of `action`, or the negated errno if the parent cannot be opened
+    private long atParent(Scratch scratch, RelativePath path, AtParent action) {
+        requireNamed(path);
+        if (path.depth() == 1) {
+            return action.on(descriptor.held());
+        }
+        OpenDirectories open = kept.get(Thread.currentThread());
+        if (open != null) {
+            return open.act(
+                    path.parent(), directory -> open(scratch, directory, OpenFlags.PLACE_DIRECTORY, 0), action::on);
+        }
+        int parent = open(scratch, path.parent(), OpenFlags.PLACE_DIRECTORY, 0);
+        if (parent < 0) {
+            return parent;
+        }
+        long result = action.on(parent);
+        NativeCalls.close(scratch, parent);
+        return result;
+    }
+
+    private int open(Scratch scratch, RelativePath path, int flags, int mode) {
+        return descent.open(scratch, descriptor.held(), path.names(), flags, mode);
+    }
+
+    static long require(long result, String operation, Object path) throws FolderException {
+        if (result < 0) {
+            throw FolderException.of((int) -result, operation, path);
+        }
+        return result;
+    }
+
+    private static void requireNamed(RelativePath path) {
+        if (path.isRoot()) {
+            throw new IllegalStateException("the root of the folder has no name to act on");
+        }
+    }
+
+    static void requirePermissionBits(int mode) {
+        if ((mode & ~PERMISSION_BITS) != 0) {
+            throw new IllegalArgumentException("not permission bits: 0" + Integer.toOctalString(mode));
+        }
+    }
+
+    private static void requireLinkTarget(Bytes target) {
+        boolean hasZero = false;
+        for (int i = 0; i < target.size(); i++) {
+            hasZero |= target.at(i) == 0;
+        }
+        if (target.size() == 0 || target.size() >= Scratch.PATH_BYTES_MAX || hasZero) {
+            throw new IllegalArgumentException("not a symlink target: " + target.size() + " bytes");
+        }
+    }
+}

@@ -1,0 +1,268 @@
+package dev.lockstep.disk.folder.metadata;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/// A POSIX access control list (acl(5)): permissions from 0 to 7 by holder. Holders are `u:` (owner), `u:games` (a
+/// user), `g:` (owning group), `g:staff` (another group), `m:` (mask) and `o:` (others). On disk, users and groups
+/// are identified by id; in the cluster, by name.
+public final class AccessList {
+    public static final AccessList NONE = new AccessList();
+
+    /// In a longer list, all named users and groups are replaced by one unnamed holder with their common
+    /// permissions.
+    static final int RULES_MAX = 64;
+
+    private static final String NAMELESS = "u:-1";
+    private static final String OWNER = "u:";
+    private static final String GROUP = "g:";
+    private static final String MASK = "m:";
+    private static final String OTHERS = "o:";
+    private static final int ALL = 7;
+
+    /// In the kernel's order, see `linux/posix_acl_xattr.h`.
+    private static final List<String> KINDS = List.of(OWNER, GROUP, MASK, OTHERS);
+
+    private static final List<Integer> TAGS = List.of(1, 4, 16, 32);
+    private static final int VERSION = 2;
+    private static final int HEADER_BYTES = 4;
+    private static final int RULE_BYTES = 8;
+
+    /// Not modified after construction.
+    private final SortedMap<String, Integer> rules = new TreeMap<>(
+            Comparator.comparingInt((String who) -> KINDS.indexOf(kind(who))).thenComparing(Comparator.naturalOrder()));
+
+    private static String kind(String who) {
+        return who.substring(0, OWNER.length());
+    }
+
+    static boolean isNamed(String who) {
+        return who.length() > OWNER.length();
+    }
+
+    /// The list that is equivalent to permission bits.
+    public static AccessList of(int mode) {
+        AccessList list = new AccessList();
+        list.rules.put(OWNER, mode >> 6 & ALL);
+        list.rules.put(GROUP, mode >> 3 & ALL);
+        list.rules.put(OTHERS, mode & ALL);
+        return list;
+    }
+
+    // --- text ---
+
+    /// @param text entries in the short text form of acl(5); names must not contain commas
+    static AccessList parse(List<String> text) {
+        AccessList list = new AccessList();
+        for (String rule : text) {
+            int end = rule.lastIndexOf(':');
+            String rights = rule.substring(end);
+            int bits = (rights.contains("r") ? 4 : 0) | (rights.contains("w") ? 2 : 0) | (rights.contains("x") ? 1 : 0);
+            list.rules.put(rule.substring(0, end), bits);
+        }
+        return list;
+    }
+
+    /// The entries as text, such as `u:games:r`.
+    List<String> text() {
+        return rules.entrySet().stream()
+                .map(rule -> rule.getKey() + ":" + rights(rule.getValue()))
+                .toList();
+    }
+
+    private static String rights(int bits) {
+        String rights = ((bits & 4) == 0 ? "" : "r") + ((bits & 2) == 0 ? "" : "w") + ((bits & 1) == 0 ? "" : "x");
+        return rights.isEmpty() ? "-" : rights;
+    }
+
+    // --- the kernel's form ---
+
+    public static AccessList decode(ByteBuffer attribute) {
+        AccessList list = new AccessList();
+        ByteBuffer in = attribute.order(ByteOrder.LITTLE_ENDIAN);
+        boolean isLong = in.remaining() > HEADER_BYTES + RULES_MAX * RULE_BYTES;
+        in.position(in.position() + HEADER_BYTES);
+        while (in.remaining() >= RULE_BYTES) {
+            int tag = in.getShort();
+            int rights = in.getShort();
+            int id = in.getInt();
+            boolean isNamed = !TAGS.contains(tag);
+            String who = KINDS.get(TAGS.indexOf(isNamed ? tag / 2 : tag)) + (isNamed ? id : "");
+            list.rules.merge(isNamed && isLong ? NAMELESS : who, rights, (some, others) -> some & others);
+        }
+        return list;
+    }
+
+    /// An empty list is encoded as the header alone, which removes the list.
+    public ByteBuffer encode() {
+        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + rules.size() * RULE_BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(VERSION);
+        rules.forEach((who, rights) -> {
+            int tag = TAGS.get(KINDS.indexOf(kind(who)));
+            out.putShort((short) (isNamed(who) ? 2 * tag : tag)).putShort(rights.shortValue());
+            out.putInt(isNamed(who) ? Integer.parseInt(who.substring(OWNER.length())) : -1);
+        });
+        return out.flip();
+    }
+
+    // --- access check ---
+
+    public boolean isEmpty() {
+        return rules.isEmpty();
+    }
+
+    /// The named users and groups, such as `u:games`.
+    public List<String> named() {
+        return rules.keySet().stream().filter(AccessList::isNamed).toList();
+    }
+
+    private int rights(String who) {
+        return rules.getOrDefault(who, 0);
+    }
+
+    /// Whether a user has all requested permissions, see acl(5), "Access check algorithm". All arguments are ids.
+    ///
+    /// @param groups of the user
+    /// @param owner  of the entry
+    /// @param group  of the entry
+    public boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
+        if (user == owner) {
+            return has(rights(OWNER), wanted);
+        }
+        if (rules.containsKey(MASK) && rights(MASK) == 0) {
+            // Linux then decides by the permission bits alone (acl_permission_check in fs/namei.c).
+            return has(groups.contains(group) ? 0 : rights(OTHERS), wanted);
+        }
+        if (rules.containsKey(NAMELESS)) {
+            // The unnamed holder may be this user.
+            return has(masked(rights(NAMELESS)) & masked(rights(GROUP)) & rights(OTHERS), wanted);
+        }
+        if (rules.containsKey(OWNER + user)) {
+            return has(masked(rights(OWNER + user)), wanted);
+        }
+        List<Integer> asMember = rules.entrySet().stream()
+                .filter(rule -> rule.getKey().startsWith(GROUP))
+                .filter(rule -> groups.contains(
+                        isNamed(rule.getKey()) ? Integer.parseInt(rule.getKey().substring(GROUP.length())) : group))
+                .map(rule -> masked(rule.getValue()))
+                .toList();
+        return asMember.isEmpty()
+                ? has(rights(OTHERS), wanted)
+                : asMember.stream().anyMatch(rights -> has(rights, wanted));
+    }
+
+    private static boolean has(int rights, int wanted) {
+        return (rights & wanted) == wanted;
+    }
+
+    /// Applies the mask, which limits everybody except the owner and the others.
+    private int masked(int rights) {
+        return rights & rules.getOrDefault(MASK, ALL);
+    }
+
+    /// The permission bits of an entry with this list. If it names anybody, the group's bits are the mask.
+    public int mode() {
+        int group = named().isEmpty() ? masked(rights(GROUP)) : rights(MASK);
+        return rights(OWNER) << 6 | group << 3 | rights(OTHERS);
+    }
+
+    /// Permission bits for file systems without lists. They never grant more than the list does: there, a named
+    /// user may belong to the owning group or to the others.
+    public int modeAlone() {
+        int group = masked(rights(GROUP));
+        int others = rights(OTHERS);
+        for (String who : named()) {
+            others &= masked(rights(who));
+            group &= who.startsWith(GROUP) ? ALL : masked(rights(who));
+        }
+        return rights(OWNER) << 6 | group << 3 | others;
+    }
+
+    /// Combines this list with a mode that was replicated separately. If the mode differs from [#modeAlone], it
+    /// was set on a node without lists: its bits replace the permissions of the group and the others, and named
+    /// users and groups get at most those of the group.
+    public AccessList under(int mode) {
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        list.rules.put(OWNER, mode >> 6 & ALL);
+        int changed = mode ^ modeAlone();
+        if ((changed >> 3 & ALL) != 0) {
+            list.rules.put(GROUP, mode >> 3 & ALL);
+            list.rules.put(MASK, mode >> 3 & ALL);
+        }
+        if ((changed & ALL) != 0) {
+            list.rules.put(OTHERS, mode & ALL);
+        }
+        return list;
+    }
+
+    /// The access list of an entry that is created under this default list, see acl(5), "Object creation and
+    /// default ACLs".
+    ///
+    /// @param mode that the program asks for
+    public AccessList inherited(int mode) {
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        String group = rules.containsKey(MASK) ? MASK : GROUP;
+        list.rules.put(OWNER, rights(OWNER) & mode >> 6);
+        list.rules.put(group, rights(group) & mode >> 3);
+        list.rules.put(OTHERS, rights(OTHERS) & mode);
+        return list;
+    }
+
+    /// Replaces names by ids, or ids by names. Holders without a translation are dropped. If a group is dropped,
+    /// its members may count as others here, so others then get at most the permissions of the group.
+    ///
+    /// @param translation for example from `u:games` to `u:5`; returns an empty text if there is none
+    public AccessList translated(UnaryOperator<String> translation) {
+        AccessList list = new AccessList();
+        rules.forEach((who, rights) -> {
+            String here = isNamed(who) ? translation.apply(who) : who;
+            if (!here.isEmpty()) {
+                list.rules.merge(here, rights, (some, others) -> some & others);
+            } else if (who.startsWith(GROUP)) {
+                list.rules.merge(OTHERS, masked(rights), (some, others) -> some & others);
+            }
+        });
+        return list;
+    }
+
+    /// Adds the agreed entries that this node could not set.
+    ///
+    /// @param left the entries that this node has set, by name
+    AccessList completed(AccessList agreed, AccessList left) {
+        if (isEmpty()) {
+            return left.isEmpty() ? agreed : NONE;
+        }
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        agreed.rules.forEach((who, rights) -> {
+            if (!left.rules.containsKey(who)) {
+                list.rules.putIfAbsent(who, rights);
+            }
+        });
+        return list;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof AccessList list && rules.equals(list.rules);
+    }
+
+    @Override
+    public int hashCode() {
+        return rules.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return String.join(",", text());
+    }
+}

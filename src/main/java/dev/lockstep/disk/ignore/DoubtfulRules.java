@@ -1,0 +1,307 @@
+package dev.lockstep.disk.ignore;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.SavedText;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.ignore.IgnoreRules.Rule;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Finds lines that are valid in gitignore(5) but match nothing, because the author assumed another syntax, or pasted
+/// an invisible character. The lines are not reinterpreted, only reported together with the correct form.
+public final class DoubtfulRules {
+    private static final int DOUBTS_MAX = 20;
+    private static final int CHECKED_EVERY = 256;
+
+    private static final Charset WESTERN = Charset.forName("windows-1252");
+    /// Trailing blanks, which are ignored unless escaped by a backslash.
+    private static final Pattern TRAILING = Pattern.compile("(?<!\\\\) +$");
+    private static final Pattern COMMENT = Pattern.compile("(?<rule>.*\\S)\\s+#(?!\\d).*");
+    private static final Pattern QUOTED =
+            Pattern.compile("[\"'`\\u00ab\\u2018-\\u201f](?<rule>.+)[\"'`\\u00bb\\u2018-\\u201f]");
+    private static final Pattern BRACES = Pattern.compile("(?<before>.*)\\{(?<inside>[^{}]*,[^{}]*)}(?<after>.*)");
+    /// Empty components between two names. At the start of a line, `//` is a comment in other languages.
+    private static final Pattern EMPTY_STEP = Pattern.compile("(?<=[^/])/(\\./|/)+");
+    private static final Pattern REGULAR = Pattern.compile("\\^.*|.*\\$|.*\\\\\\..*");
+    private static final Pattern BACKSLASH = Pattern.compile(".*\\\\[\\p{L}\\p{N}].*");
+    private static final Pattern BETWEEN = Pattern.compile("[\\s,;]+");
+    private static final Pattern ACCENTED = Pattern.compile("(.\\p{M}+)+");
+
+    private DoubtfulRules() {}
+
+    /// A suspicious line and its probable meaning.
+    ///
+    /// @param reason  why the line does not match the files that it seems to name
+    /// @param right   the correct lines
+    /// @param meant   rules that match these files
+    /// @param isClear whether the form alone is proof; otherwise `meant` must match a file
+    private record Doubt(Rule rule, String reason, List<String> right, List<Rule> meant, boolean isClear) {
+        static Doubt of(Rule rule, String reason, List<String> right, boolean isClear) {
+            return new Doubt(rule, reason, right, rules(rule, right), isClear);
+        }
+
+        static List<Rule> rules(Rule rule, List<String> texts) {
+            return texts.stream()
+                    .map(text -> new Rule(
+                            rule.line(),
+                            new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)))
+                    .toList();
+        }
+    }
+
+    /// Searches the folder for files that the lines match after all.
+    ///
+    /// @param patience time limit of the search; rules that are undecided by then are reported as a question
+    /// @return one line for the user about each rule
+    public static List<String> find(IgnoreRules rules, FolderRoot root, Duration patience) {
+        List<Doubt> doubts = new ArrayList<>();
+        for (Rule rule : rules.rules()) {
+            if (doubts.size() < DOUBTS_MAX && rule.withoutInvisibleEnd().isEmpty()) {
+                doubt(rule, root.location()).ifPresent(doubts::add);
+            }
+        }
+        if (doubts.isEmpty()) {
+            return List.of();
+        }
+        Search search = new Search(rules, root, doubts, System.nanoTime() + patience.toNanos());
+        search.run();
+        return IntStream.range(0, doubts.size())
+                .filter(at -> !search.matching.get(at))
+                .filter(at -> doubts.get(at).isClear() || search.missing.get(at))
+                .mapToObj(at -> text(doubts.get(at), search.isWhole))
+                .toList();
+    }
+
+    /// How a pattern was probably meant.
+    ///
+    /// @param reason why the pattern does not match the files that it seems to name
+    public record Correction(List<String> lines, String reason) {}
+
+    /// Judges one pattern by its form alone, without a folder.
+    public static Optional<Correction> correction(String pattern) {
+        return IgnoreRules.parse(Bytes.utf8(pattern)).rules().stream()
+                .filter(rule -> rule.withoutInvisibleEnd().isEmpty())
+                .flatMap(rule -> doubt(rule, Path.of("/")).stream())
+                .filter(doubt ->
+                        doubt.isClear() || SavedText.invisibleCharacter(pattern).isPresent())
+                .map(doubt -> new Correction(doubt.right(), doubt.reason()))
+                .findFirst();
+    }
+
+    private static String text(Doubt doubt, boolean isCertain) {
+        String written = IgnoreRules.shown(doubt.rule().bytes());
+        String right = IgnoreRules.shown(Bytes.utf8(String.join(" and ", doubt.right())))
+                + (doubt.right().size() > 1 ? " on lines of their own" : "");
+        return (isCertain
+                        ? "line " + doubt.rule().line() + " matches nothing here: " + written + "; write "
+                        : "does line " + doubt.rule().line() + " match anything: " + written + "? If not, write ")
+                + right + " (" + doubt.reason() + ")";
+    }
+
+    // --- forms ---
+
+    private static Optional<Doubt> doubt(Rule rule, Path folder) {
+        Bytes bytes = rule.bytes();
+        String text = bytes.toUtf8();
+        if (!Bytes.utf8(text).equals(bytes)) {
+            String western = new String(bytes.unsafeArray(), WESTERN);
+            return Optional.of(Doubt.of(rule, "save the file as UTF-8", List.of(western), true));
+        }
+        if (text.contains("\0")) {
+            // PowerShell's `>>` appends UTF-16 to any file.
+            List<String> narrow = List.of(text.replace("\0", "").strip());
+            return Optional.of(Doubt.of(rule, "it is UTF-16: save the whole file as UTF-8", narrow, true))
+                    .filter(_ -> !narrow.getFirst().isEmpty());
+        }
+        String sign = text.startsWith("!") ? "!" : "";
+        String plain = TRAILING.matcher(text.substring(sign.length())).replaceFirst("");
+        return invisible(rule, plain)
+                .or(() -> misread(rule, plain, folder))
+                .or(() -> several(rule, plain).filter(Doubt::isClear))
+                .or(() -> otherLetters(rule, plain))
+                .or(() -> several(rule, plain))
+                .map(doubt -> sign.isEmpty() ? doubt : excepted(doubt));
+    }
+
+    private static Doubt excepted(Doubt doubt) {
+        List<String> right = doubt.right().stream().map(line -> "!" + line).toList();
+        return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
+    }
+
+    /// Names may have such characters, but hardly begin with one.
+    private static Optional<Doubt> invisible(Rule rule, String text) {
+        String ordinary = SavedText.withOrdinarySpaces(text).strip();
+        boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
+                .isPresent();
+        return SavedText.invisibleCharacter(text)
+                .filter(_ -> !ordinary.isEmpty() && !ordinary.startsWith("#"))
+                .map(character -> Doubt.of(rule, "it has " + character, List.of(ordinary), isFirst));
+    }
+
+    private static Optional<Doubt> misread(Rule rule, String text, Path folder) {
+        String own = folder + "/";
+        Matcher comment = COMMENT.matcher(text);
+        Matcher quoted = QUOTED.matcher(text);
+        Matcher braces = BRACES.matcher(text);
+        if (!text.equals(text.strip())) {
+            return text.strip().startsWith("#") || text.strip().endsWith("\\")
+                    ? Optional.empty()
+                    : right(rule, "blanks around it count", text.strip(), folder);
+        }
+        if (comment.matches()) {
+            return right(rule, "a comment has a line of its own", comment.group("rule"), folder);
+        }
+        if (quoted.matches()) {
+            return right(rule, "without quotes", quoted.group("rule"), folder);
+        }
+        if (text.startsWith(own)) {
+            return right(rule, "paths begin in the folder", text.substring(own.length() - 1), folder);
+        }
+        if (text.startsWith("./")) {
+            return right(rule, "paths begin in the folder", text.substring(1), folder);
+        }
+        if (EMPTY_STEP.matcher(text).find()) {
+            return right(
+                    rule,
+                    "it is compared letter by letter",
+                    EMPTY_STEP.matcher(text).replaceAll("/"),
+                    folder);
+        }
+        if (braces.matches()) {
+            List<String> each = Arrays.stream(braces.group("inside").split(",", -1))
+                    .map(one -> braces.group("before") + one.strip() + braces.group("after"))
+                    .toList();
+            return Optional.of(Doubt.of(rule, "braces are ordinary letters", each, true));
+        }
+        if (REGULAR.matcher(text).matches()) {
+            String glob = text.replaceFirst("^\\^", "/")
+                    .replaceFirst("\\$$", "")
+                    .replace(".*", "*")
+                    .replace("\\.", ".");
+            return right(rule, "it looks like a regular expression", glob, folder);
+        }
+        return BACKSLASH.matcher(text).matches()
+                ? right(rule, "directories are separated by /", text.replace('\\', '/'), folder)
+                : Optional.empty();
+    }
+
+    /// The corrected line may contain a second mistake.
+    private static Optional<Doubt> right(Rule rule, String reason, String text, Path folder) {
+        List<String> right = misread(rule, text, folder)
+                .or(() -> several(rule, text).filter(Doubt::isClear))
+                .map(Doubt::right)
+                .orElse(List.of(text));
+        return Optional.of(Doubt.of(rule, reason, right, true));
+    }
+
+    /// Several names on one line. A single name may contain blanks and commas, too.
+    private static Optional<Doubt> several(Rule rule, String text) {
+        List<String> parts = Arrays.stream(BETWEEN.split(text))
+                .filter(part -> !part.isEmpty())
+                .toList();
+        long clear = parts.stream()
+                .filter(part -> part.endsWith("/") || (part.contains("*") && part.length() > 1))
+                .count();
+        long anchored = parts.stream().filter(part -> part.startsWith("/")).count();
+        return parts.size() < 2 || text.contains("\\")
+                ? Optional.empty()
+                : Optional.of(Doubt.of(rule, "a line is one rule", parts, clear > 1 || anchored > 1));
+    }
+
+    /// Unicode encodes many letters in two ways that look the same.
+    private static Optional<Doubt> otherLetters(Rule rule, String text) {
+        String composed = Normalizer.normalize(text, Normalizer.Form.NFC);
+        String apart = Normalizer.normalize(text, Normalizer.Form.NFD);
+        String other = composed.equals(text) ? apart : composed;
+        return other.equals(text)
+                ? Optional.empty()
+                : Optional.of(new Doubt(
+                        rule,
+                        "the name on disk has its accents in another form of Unicode",
+                        List.of(ACCENTED.matcher(apart).replaceAll("*")),
+                        Doubt.rules(rule, List.of(other)),
+                        false));
+    }
+
+    // --- search ---
+
+    /// Searches the folder breadth-first, without ignored directories.
+    private static final class Search {
+        private final IgnoreRules rules;
+        private final FolderRoot root;
+        private final List<Doubt> doubts;
+        private final long deadlineNanos;
+        /// By position of the rule: whether the line matches a file.
+        private final BitSet matching = new BitSet();
+        /// By position of the rule: whether there is a file that the line seems to name.
+        private final BitSet missing = new BitSet();
+        private boolean isWhole;
+
+        private Search(IgnoreRules rules, FolderRoot root, List<Doubt> doubts, long deadlineNanos) {
+            this.rules = rules;
+            this.root = root;
+            this.doubts = doubts;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        private void run() {
+            Deque<RelativePath> directories = new ArrayDeque<>(List.of(RelativePath.ROOT));
+            int seen = 0;
+            while (!directories.isEmpty()) {
+                RelativePath directory = directories.remove();
+                for (DirectoryItem item : list(directory)) {
+                    if (++seen % CHECKED_EVERY == 0 && System.nanoTime() - deadlineNanos > 0) {
+                        return;
+                    }
+                    RelativePath path = item.isNameable() ? directory.child(item.name()) : RelativePath.ROOT;
+                    if (!path.isRoot() && !FolderRoot.isReserved(path)) {
+                        boolean isDirectory = item.kind() == Kind.DIRECTORY;
+                        compare(path, isDirectory);
+                        if (isDirectory && !rules.isIgnored(path, true)) {
+                            directories.add(path);
+                        }
+                    }
+                }
+            }
+            isWhole = true;
+        }
+
+        private List<DirectoryItem> list(RelativePath directory) {
+            try {
+                return root.list(directory);
+            } catch (FolderException unreadable) {
+                return List.of();
+            }
+        }
+
+        private void compare(RelativePath path, boolean isDirectory) {
+            String latin = new String(path.toBytes().unsafeArray(), StandardCharsets.ISO_8859_1);
+            for (int at = 0; at < doubts.size(); at++) {
+                Doubt doubt = doubts.get(at);
+                if (!matching.get(at) && doubt.rule().matches(latin, isDirectory)) {
+                    matching.set(at);
+                }
+                if (!missing.get(at) && doubt.meant().stream().anyMatch(rule -> rule.matches(latin, isDirectory))) {
+                    missing.set(at);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package dev.lockstep.disk.ignore;
+
+import dev.lockstep.base.model.RelativePath;
+
+/// Decides which paths are ignored, that is, never proposed, placed or changed. Any thread.
+public interface IgnoredPaths {
+    /// Whether there are any rules.
+    boolean isAny();
+
+    /// @param isDirectory whether the existing or future entry is a directory; false for symlinks
+    boolean isIgnored(RelativePath path, boolean isDirectory);
+}

@@ -1,0 +1,650 @@
+package dev.lockstep.disk.index;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Receipt;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.IndexStore.Write;
+import dev.lockstep.disk.owners.Owners;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The folder index: one record for each file, with the state that folder and catalog last had in common. Only
+/// the folder's control loop writes; any thread reads.
+public final class FolderIndex implements AutoCloseable {
+    private static final byte BY_INODE = 'i';
+    private static final byte BY_DISK_NAME = 'p';
+    private static final byte BY_ENTRY = 'e';
+    private static final byte BY_CONTENT = 'c';
+    private static final byte SPARE = 's';
+    private static final byte PROPOSAL = 'o';
+    /// Holds the number of records and the size of their files after a clean stop, unless there are spares or files
+    /// with several names. Release 1.0.0 writes and reads only the first number, and removes the key at its start.
+    private static final byte[] RECORD_COUNT = {'n'};
+    private static final byte[] NOTHING = {};
+    /// The stored number of a kind is its index here.
+    private static final List<ProposalRecord.Effect> KINDS = List.of(
+            ProposalRecord.Effect.PUT,
+            ProposalRecord.Effect.MOVE,
+            ProposalRecord.Effect.ATTRIBUTES,
+            ProposalRecord.Effect.DELETE);
+    /// Ends the search for a path if damaged records form a cycle of directories.
+    private static final int DEPTH_MAX = 4096;
+
+    private static final int PROPOSAL_BYTES = 1 << 15;
+    private static final int READ_BATCH = 1024;
+    private static final int PENDING_MAX = 512;
+    private static final int MOVED_AT_ONCE = 4096;
+
+    private final IndexStore store;
+    private @Nullable Workspace workspace;
+    private final LruCache<Inode, IndexRecord> records = new LruCache<>(this::readRecord);
+    private final LruCache<DiskName, Inode> diskNames = new LruCache<>(diskName -> readInode(diskNameKey(diskName)));
+    private final LruCache<EntryId, Inode> mains = new LruCache<>(id -> readInode(key(BY_ENTRY, id.value())));
+    private final List<Write> pending = new ArrayList<>();
+
+    private int readSinceWrite;
+    private final ByteBuffer encoding = ByteBuffer.allocate(RecordBytes.BYTES_MAX);
+    private long entries;
+    private long fileBytes;
+    private long writes;
+    private final AtomicLong directoryChanges = new AtomicLong();
+    /// False if there are none, as in most folders: then no search is needed.
+    private volatile boolean hasSpares;
+    private volatile boolean hasLinks;
+
+    public FolderIndex(IndexStore store) {
+        this.store = store;
+        byte[] count = store.get(RECORD_COUNT);
+        if (count == null || count.length < 2 * Long.BYTES) {
+            store.scan(new byte[] {BY_INODE}, (key, value) -> {
+                entries++;
+                fileBytes += sizeBytes(RecordBytes.decode(value));
+                updateFlags(inode(key, 1), RecordBytes.isSpare(value));
+                return true;
+            });
+        } else {
+            entries = ByteBuffer.wrap(count).getLong();
+            fileBytes = ByteBuffer.wrap(count).getLong(Long.BYTES);
+        }
+        if (count != null) {
+            write(List.of(new Write(RECORD_COUNT, null)));
+        }
+    }
+
+    /// Stores the totals of the records, so that the next start need not count them. Nothing may be written
+    /// afterwards.
+    @Override
+    public synchronized void close() {
+        byte[] count = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(entries)
+                .putLong(fileBytes)
+                .array();
+        write(hasSpares || hasLinks ? List.of() : List.of(new Write(RECORD_COUNT, count)));
+    }
+
+    private void updateFlags(Inode inode, boolean isSpare) {
+        hasSpares |= isSpare;
+        hasLinks |= inode.name() != 0;
+    }
+
+    /// The first call removes the temporary records of the last run.
+    public synchronized Workspace workspace() {
+        if (workspace == null) {
+            workspace = new Workspace(store);
+        }
+        return workspace;
+    }
+
+    public HistoryNotes historyNotes() {
+        return new HistoryNotes(store);
+    }
+
+    public ConflictNotes conflicts() {
+        return new ConflictNotes(store);
+    }
+
+    public SyncNotes notes() {
+        return new SyncNotes(store);
+    }
+
+    /// The number of records.
+    public synchronized long entries() {
+        return entries;
+    }
+
+    /// The total size of the recorded files.
+    public synchronized long fileBytes() {
+        return fileBytes;
+    }
+
+    private static long sizeBytes(IndexRecord record) {
+        return record.content() instanceof Content.File file ? file.sizeBytes() : 0;
+    }
+
+    /// Counts the writes. A sync of the file system makes all writes durable that were counted before it began.
+    public synchronized long writes() {
+        return writes;
+    }
+
+    /// Changes whenever the record of a directory does.
+    public long directoryChanges() {
+        return directoryChanges.get();
+    }
+
+    private void count(IndexRecord record) {
+        if (record.content().isDirectory()) {
+            directoryChanges.incrementAndGet();
+        }
+    }
+
+    // --- reading ---
+
+    public synchronized @Nullable IndexRecord record(Inode inode) {
+        return records.get(inode);
+    }
+
+    public synchronized @Nullable IndexRecord at(DiskName diskName) {
+        Inode inode = diskNames.get(diskName);
+        return inode == null ? null : records.get(inode);
+    }
+
+    /// @return null also for the root
+    public @Nullable IndexRecord at(RelativePath path) {
+        IndexRecord record = null;
+        for (Name name : path.names()) {
+            record = at(new DiskName(record == null ? Inode.ROOT : record.inode(), name));
+            if (record == null) {
+                return null;
+            }
+        }
+        return record;
+    }
+
+    /// The entry's record that is not a spare.
+    public synchronized @Nullable IndexRecord main(EntryId id) {
+        Inode inode = mains.get(id);
+        return inode == null ? null : records.get(inode);
+    }
+
+    private @Nullable IndexRecord readRecord(Inode inode) {
+        byte[] value = read(key(BY_INODE, inode));
+        return value == null ? null : RecordBytes.decode(value);
+    }
+
+    private @Nullable Inode readInode(byte[] key) {
+        byte[] value = read(key);
+        return value == null ? null : inode(value, 0);
+    }
+
+    /// Reads from the store. Writes first when a cache might soon evict a pending value.
+    private byte @Nullable [] read(byte[] key) {
+        if (++readSinceWrite > LruCache.KEPT_MAX - 2 * PENDING_MAX) {
+            write();
+        }
+        return store.get(key);
+    }
+
+    /// [#main] for many entries at once; those without a record are absent. Does not fill the caches.
+    public Map<EntryId, IndexRecord> mains(Collection<EntryId> ids) {
+        write();
+        List<byte[]> entryKeys =
+                ids.stream().map(id -> key(BY_ENTRY, id.value())).toList();
+        List<byte[]> keys = new ArrayList<>();
+        store.getAll(entryKeys).forEach(inode -> keys.add(key(BY_INODE, inode(inode, 0))));
+        Map<EntryId, IndexRecord> found = new HashMap<>();
+        for (byte[] value : store.getAll(keys)) {
+            IndexRecord record = RecordBytes.decode(value);
+            found.put(record.id(), record);
+        }
+        return found;
+    }
+
+    /// The entry's main record and its spares.
+    public List<IndexRecord> of(EntryId id) {
+        List<IndexRecord> all =
+                new ArrayList<>(hasSpares ? found(key(SPARE, id.value()), Integer.MAX_VALUE) : List.of());
+        IndexRecord main = main(id);
+        if (main != null) {
+            all.add(main);
+        }
+        return all;
+    }
+
+    /// The records of a directory's children.
+    public List<IndexRecord> below(Inode directory) {
+        List<IndexRecord> below = new ArrayList<>();
+        below(directory, below::add);
+        return below;
+    }
+
+    /// @param visitor takes one record at a time, and returns false to stop
+    public void below(Inode directory, Predicate<IndexRecord> visitor) {
+        List<byte[]> keys = new ArrayList<>();
+        scan(key(BY_DISK_NAME, directory), (_, value) -> {
+            keys.add(key(BY_INODE, inode(value, 0)));
+            return keys.size() < READ_BATCH || visit(keys, visitor);
+        });
+        boolean _ = visit(keys, visitor);
+    }
+
+    /// A cursor over the records of a directory's children, in the order of their names.
+    public Cursor<IndexRecord> children(Inode directory) {
+        return new Cursor<>((last, limit) -> children(directory, last, limit));
+    }
+
+    private synchronized List<IndexRecord> children(Inode directory, @Nullable IndexRecord last, int limit) {
+        byte[] prefix = key(BY_DISK_NAME, directory);
+        List<byte[]> keys = new ArrayList<>();
+        write();
+        store.scan(prefix, last == null ? prefix : IndexStore.successor(diskNameKey(last.diskName())), (_, value) -> {
+            keys.add(key(BY_INODE, inode(value, 0)));
+            return keys.size() < limit;
+        });
+        return store.getAll(keys).stream()
+                .map(RecordBytes::decode)
+                .sorted(Comparator.comparing(record -> record.diskName().name()))
+                .toList();
+    }
+
+    /// The names of a directory's children, without reading their records.
+    public void namesBelow(Inode directory, Consumer<Name> visitor) {
+        byte[] prefix = key(BY_DISK_NAME, directory);
+        scan(prefix, (key, _) -> {
+            visitor.accept(new Name(Bytes.wrap(Arrays.copyOfRange(key, prefix.length, key.length))));
+            return true;
+        });
+    }
+
+    /// Like [#at(DiskName)] for the records that are written. Does not fill the caches.
+    public @Nullable IndexRecord storedAt(DiskName diskName) {
+        byte[] inode = store.get(diskNameKey(diskName));
+        byte[] value = inode == null ? null : store.get(key(BY_INODE, inode(inode, 0)));
+        return value == null ? null : RecordBytes.decode(value);
+    }
+
+    /// A cursor over all records.
+    public Cursor<IndexRecord> all() {
+        return new Cursor<>((last, limit) -> recordsBetween(last == null ? Inode.ROOT : last.inode(), null, limit));
+    }
+
+    private boolean visit(List<byte[]> keys, Predicate<IndexRecord> visitor) {
+        List<byte[]> values = store.getAll(keys);
+        keys.clear();
+        return values.stream().map(RecordBytes::decode).allMatch(visitor);
+    }
+
+    private void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+        write();
+        store.scan(prefix, visitor);
+    }
+
+    /// Whether any child of a directory is recorded.
+    public boolean holdsAny(Inode directory) {
+        boolean[] holdsAny = {false};
+        scan(key(BY_DISK_NAME, directory), (_, _) -> {
+            holdsAny[0] = true;
+            return false;
+        });
+        return holdsAny[0];
+    }
+
+    /// One record for each name of the file.
+    public List<IndexRecord> names(Inode file) {
+        if (!hasLinks) {
+            IndexRecord only = record(new Inode(file.device(), file.number(), file.birthNanos(), 0));
+            return only == null ? List.of() : List.of(only);
+        }
+        List<IndexRecord> names = new ArrayList<>();
+        byte[] prefix = key(BY_INODE, file.device(), file.number(), file.birthNanos());
+        scan(prefix, (_, value) -> names.add(RecordBytes.decode(value)));
+        return names;
+    }
+
+    /// Up to `limit` records of files that hold the content.
+    public List<IndexRecord> byContent(Digest digest, int limit) {
+        return found(contentPrefix(digest), limit);
+    }
+
+    private List<IndexRecord> found(byte[] prefix, int limit) {
+        List<IndexRecord> found = new ArrayList<>();
+        scan(prefix, (key, _) -> {
+            IndexRecord record = record(inode(key, prefix.length));
+            if (record != null) {
+                found.add(record);
+            }
+            return found.size() < limit;
+        });
+        return found;
+    }
+
+    public void forEach(Consumer<IndexRecord> visitor) {
+        scan(new byte[] {BY_INODE}, (_, value) -> {
+            visitor.accept(RecordBytes.decode(value));
+            return true;
+        });
+    }
+
+    /// The next records in the order of [#forEach]. Does not fill the caches.
+    ///
+    /// @param after the last one that the caller has read, which may be gone by now; [Inode#ROOT] to start
+    /// @param last no record after this one is returned; null for no such bound
+    public List<IndexRecord> recordsBetween(Inode after, @Nullable Inode last, int limit) {
+        write();
+        byte[] end = last == null ? new byte[] {BY_INODE + 1} : key(BY_INODE, last);
+        List<IndexRecord> found = new ArrayList<>();
+        store.scan(
+                new byte[] {BY_INODE},
+                IndexStore.successor(key(BY_INODE, after)),
+                (key, value) -> Arrays.compareUnsigned(key, end) <= 0
+                        && found.add(RecordBytes.decode(value))
+                        && found.size() < limit);
+        return found;
+    }
+
+    /// The file's path when folder and catalog last agreed.
+    ///
+    /// @return null if a directory above it has no record
+    public @Nullable RelativePath path(IndexRecord record) {
+        List<Name> names = new ArrayList<>();
+        DiskName at = record.diskName();
+        names.add(at.name());
+        while (!at.directory().equals(Inode.ROOT)) {
+            IndexRecord directory = record(at.directory());
+            if (directory == null || names.size() > DEPTH_MAX) {
+                return null;
+            }
+            at = directory.diskName();
+            names.add(at.name());
+        }
+        return new RelativePath(names.reversed());
+    }
+
+    // --- writing ---
+
+    /// Writes or replaces the record of one file. Another file that was recorded at the same disk name keeps its
+    /// record, but [#at] no longer finds it.
+    public void put(IndexRecord record) {
+        putLater(record);
+        write();
+    }
+
+    /// Like [#put], but the record stays in memory until the next write. Use it if the next scan would restore
+    /// the record after a kill, or if several records must be written together.
+    public synchronized void putLater(IndexRecord record) {
+        IndexRecord before = records.get(record.inode());
+        removeKeys(before, record);
+        entries += before == null ? 1 : 0;
+        add(record, before);
+        if (pending.size() > PENDING_MAX) {
+            write();
+        }
+    }
+
+    /// Like [#put], for a file that is missing on disk: [#at] still finds another file that is recorded at its
+    /// disk name.
+    public synchronized void putMissing(IndexRecord record) {
+        Inode there = diskNames.get(record.diskName());
+        putLater(record);
+        if (there != null && !there.equals(record.inode())) {
+            diskNames.put(record.diskName(), there);
+            pending.add(new Write(diskNameKey(record.diskName()), key(there)));
+        }
+        write();
+    }
+
+    public synchronized void remove(Inode inode) {
+        if (take(inode) != null) {
+            write();
+        }
+    }
+
+    /// Like [#remove], as [#putLater].
+    public synchronized void removeLater(Inode inode) {
+        if (take(inode) != null && pending.size() > PENDING_MAX) {
+            write();
+        }
+    }
+
+    /// Records that another file now holds the entry. If it held an entry before, the old file gets that one. The
+    /// children of an old directory become children of the new one.
+    public synchronized void replace(Inode old, IndexRecord record) {
+        List<IndexRecord> below = record.content().isDirectory() ? moveMostChildren(old, record.inode()) : List.of();
+        take(old);
+        IndexRecord other = take(record.inode());
+        below.forEach(one -> take(one.inode()));
+        List<IndexRecord> all = new ArrayList<>();
+        if (other != null) {
+            all.add(other.on(old));
+        }
+        all.add(record);
+        below.forEach(one ->
+                all.add(one.at(new DiskName(record.inode(), one.diskName().name()))));
+        entries += all.size();
+        all.forEach(one -> add(one, null));
+        write();
+    }
+
+    /// Moves the children of a large directory in several writes. After a kill between them, the directory is
+    /// replaced again.
+    ///
+    /// @return the last ones, which are not moved yet
+    private List<IndexRecord> moveMostChildren(Inode from, Inode to) {
+        List<IndexRecord> left = new ArrayList<>();
+        children(from).forEachRemaining(child -> {
+            if (left.size() == MOVED_AT_ONCE) {
+                left.forEach(
+                        one -> putLater(one.at(new DiskName(to, one.diskName().name()))));
+                left.clear();
+            }
+            left.add(child);
+        });
+        return left;
+    }
+
+    /// Writes all pending records, all or nothing.
+    public synchronized void write() {
+        if (!pending.isEmpty()) {
+            write(List.of());
+        }
+    }
+
+    private synchronized void write(List<Write> more) {
+        pending.addAll(more);
+        if (!pending.isEmpty()) {
+            store.write(List.copyOf(pending));
+            pending.clear();
+        }
+        readSinceWrite = 0;
+        writes++;
+    }
+
+    private void add(IndexRecord record, @Nullable IndexRecord before) {
+        Inode file = record.inode();
+        byte[] inode = key(file);
+        updateFlags(file, record.isSpare());
+        count(record);
+        fileBytes += sizeBytes(record) - (before == null ? 0 : sizeBytes(before));
+        // The same as when it is read from the store: without lists in the stamp there are none in the
+        // attributes.
+        records.put(
+                file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
+        RecordBytes.put(encoding.clear(), record);
+        pending.add(new Write(key(BY_INODE, file), RecordBytes.written(encoding)));
+        if (!file.equals(diskNames.get(record.diskName()))) {
+            diskNames.put(record.diskName(), file);
+            pending.add(new Write(diskNameKey(record.diskName()), inode));
+        }
+        if (record.isSpare()) {
+            pending.add(new Write(with(key(SPARE, record.id().value()), inode), NOTHING));
+        } else if (!file.equals(mains.get(record.id()))) {
+            mains.put(record.id(), file);
+            pending.add(new Write(key(BY_ENTRY, record.id().value()), inode));
+        }
+        if (record.content() instanceof Content.File content
+                && (before == null || !before.content().equals(content))) {
+            pending.add(new Write(with(contentPrefix(content.digest()), inode), NOTHING));
+        }
+    }
+
+    private @Nullable IndexRecord take(Inode file) {
+        IndexRecord before = records.get(file);
+        if (before != null) {
+            removeKeys(before, null);
+            records.put(file, null);
+            pending.add(new Write(key(BY_INODE, file), null));
+            entries--;
+            fileBytes -= sizeBytes(before);
+        }
+        return before;
+    }
+
+    /// Removes the keys that lead to the old record of a file and not to its next one.
+    private void removeKeys(@Nullable IndexRecord before, @Nullable IndexRecord next) {
+        if (before == null) {
+            return;
+        }
+        Inode file = before.inode();
+        count(before);
+        // Another file may be recorded there by now.
+        if ((next == null || !next.diskName().equals(before.diskName()))
+                && file.equals(diskNames.get(before.diskName()))) {
+            diskNames.put(before.diskName(), null);
+            pending.add(new Write(diskNameKey(before.diskName()), null));
+        }
+        boolean isSameEntry = next != null && next.id().equals(before.id()) && next.isSpare() == before.isSpare();
+        if (!isSameEntry && before.isSpare()) {
+            pending.add(new Write(with(key(SPARE, before.id().value()), key(file)), null));
+        }
+        if (!isSameEntry && file.equals(mains.get(before.id()))) {
+            mains.put(before.id(), null);
+            pending.add(new Write(key(BY_ENTRY, before.id().value()), null));
+        }
+        if (before.content() instanceof Content.File content
+                && (next == null || !next.content().equals(content))) {
+            pending.add(new Write(with(contentPrefix(content.digest()), key(file)), null));
+        }
+    }
+
+    // --- proposals ---
+
+    /// Stores a proposal; must be called before it is sent. Omits access control lists, which the first release
+    /// misreads.
+    public void propose(ProposalRecord proposal) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(PROPOSAL_BYTES);
+        out.writeBytes(ByteBuffer.allocate(2)
+                .putShort((short) proposal.changes().size())
+                .array());
+        for (ProposalRecord.RecordedChange part : proposal.changes()) {
+            out.write(KINDS.indexOf(part.kind()));
+            out.writeBytes(ByteBuffer.allocate(2)
+                    .putShort((short) part.agreed().size())
+                    .array());
+            for (IndexRecord record : part.agreed()) {
+                RecordBytes.put(encoding.clear(), record.seen(record.stamp().having(null), record.isSettled()));
+                out.writeBytes(RecordBytes.written(encoding));
+            }
+        }
+        // Last, where older builds do not read.
+        out.writeBytes(ByteBuffer.allocate(Long.BYTES)
+                .putLong(proposal.receipt().checksum())
+                .array());
+        write(List.of(new Write(proposalKey(proposal.operation()), out.toByteArray())));
+    }
+
+    /// The stored proposals whose outcome this node does not know, oldest first.
+    public List<ProposalRecord> proposals(NodeId node) {
+        List<ProposalRecord> all = new ArrayList<>();
+        scan(new byte[] {PROPOSAL}, (key, value) -> {
+            ByteBuffer at = ByteBuffer.wrap(key, 1, 2 * Long.BYTES);
+            OperationId operation = new OperationId(node, at.getLong(), at.getLong());
+            ByteBuffer in = ByteBuffer.wrap(value);
+            List<ProposalRecord.RecordedChange> parts = parts(in);
+            all.add(new ProposalRecord(
+                    new Receipt(operation, in.hasRemaining() ? in.getLong() : Receipt.UNKNOWN), parts));
+            return true;
+        });
+        return all;
+    }
+
+    private List<ProposalRecord.RecordedChange> parts(ByteBuffer in) {
+        List<ProposalRecord.RecordedChange> parts = new ArrayList<>();
+        for (int left = in.getShort(); left > 0; left--) {
+            ProposalRecord.Effect kind = KINDS.get(in.get());
+            List<IndexRecord> agreed = new ArrayList<>();
+            for (int records = in.getShort(); records > 0; records--) {
+                agreed.add(RecordBytes.record(in));
+            }
+            parts.add(new ProposalRecord.RecordedChange(kind, agreed));
+        }
+        return parts;
+    }
+
+    /// Removes a stored proposal, once the records contain its outcome.
+    public void decided(OperationId operation) {
+        write(List.of(new Write(proposalKey(operation), null)));
+    }
+
+    // --- keys ---
+
+    private static byte[] key(byte space, long... parts) {
+        ByteBuffer out = ByteBuffer.allocate(1 + parts.length * Long.BYTES).put(space);
+        for (long part : parts) {
+            out.putLong(part);
+        }
+        return out.array();
+    }
+
+    private static byte[] key(byte space, Inode inode) {
+        ByteBuffer out = ByteBuffer.allocate(1 + Inode.BYTES).put(space);
+        RecordBytes.put(out, inode);
+        return out.array();
+    }
+
+    private static byte[] key(Inode inode) {
+        ByteBuffer out = ByteBuffer.allocate(Inode.BYTES);
+        RecordBytes.put(out, inode);
+        return out.array();
+    }
+
+    private static byte[] proposalKey(OperationId operation) {
+        return key(PROPOSAL, operation.incarnation(), operation.sequence());
+    }
+
+    private static Inode inode(byte[] bytes, int offset) {
+        return RecordBytes.inode(ByteBuffer.wrap(bytes, offset, Inode.BYTES));
+    }
+
+    private static byte[] diskNameKey(DiskName diskName) {
+        return with(
+                key(BY_DISK_NAME, diskName.directory()), diskName.name().bytes().unsafeArray());
+    }
+
+    private static byte[] contentPrefix(Digest digest) {
+        return with(new byte[] {BY_CONTENT}, digest.bytes().unsafeArray());
+    }
+
+    private static byte[] with(byte[] prefix, byte[] rest) {
+        return ByteBuffer.allocate(prefix.length + rest.length)
+                .put(prefix)
+                .put(rest)
+                .array();
+    }
+}

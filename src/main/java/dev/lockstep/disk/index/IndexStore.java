@@ -1,0 +1,77 @@
+package dev.lockstep.disk.index;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the records of the folder index, ordered by key. Writes survive the end of the process, but may be lost
+/// in a power loss. Thread-safe.
+public interface IndexStore extends AutoCloseable {
+    byte @Nullable [] get(byte[] key);
+
+    /// Like [#get] for each key, in any order.
+    ///
+    /// @return the existing records
+    default List<byte[]> getAll(List<byte[]> keys) {
+        List<byte[]> found = new ArrayList<>(keys.size());
+        for (byte[] key : keys) {
+            byte[] value = get(key);
+            if (value != null) {
+                found.add(value);
+            }
+        }
+        return found;
+    }
+
+    /// Passes the records whose key begins with `prefix` to the visitor, in key order, until it returns false.
+    default void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+        scan(prefix, prefix, visitor);
+    }
+
+    /// Like [#scan(byte\[\], BiPredicate)], but skips the keys before `first`, which begins with `prefix`.
+    void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor);
+
+    /// Removes all records whose key begins with `prefix`.
+    default void clear(byte[] prefix) {
+        List<Write> removals = new ArrayList<>();
+        scan(prefix, (key, _) -> removals.add(new Write(key, null)));
+        write(removals);
+    }
+
+    /// The first possible key after `key`.
+    static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    /// Atomic.
+    void write(List<Write> writes);
+
+    /// Makes the writes so far durable. Stores in memory do nothing.
+    default void sync() throws IOException {}
+
+    @Override
+    void close();
+
+    /// Writes or removes one record.
+    final class Write {
+        private final byte[] key;
+        private final byte @Nullable [] value;
+
+        /// @param value null removes the record
+        public Write(byte[] key, byte @Nullable [] value) {
+            this.key = key;
+            this.value = value;
+        }
+
+        public byte[] key() {
+            return key;
+        }
+
+        public byte @Nullable [] value() {
+            return value;
+        }
+    }
+}

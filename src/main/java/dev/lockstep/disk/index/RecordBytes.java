@@ -1,0 +1,204 @@
+package dev.lockstep.disk.index;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.owners.Owners;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/// Encodes and decodes records of the folder index. Only this node reads them.
+final class RecordBytes {
+    /// Larger than any record.
+    static final int BYTES_MAX = 12 << 10;
+    private static final byte IS_SPARE = 1;
+    private static final byte IS_SETTLED = 2;
+    private static final byte HAS_INTENT = 4;
+    private static final byte HAS_LISTS = 8;
+    /// The content is last in the record, where older builds do not read.
+    private static final byte IS_APPENDING = 16;
+
+    private static final byte IS_MIDWAY = 32;
+    private static final byte IS_OVERTAKEN = 64;
+    /// The stored number of a kind is its index here.
+    private static final List<Kind> KINDS = List.of(Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK, Kind.SPECIAL);
+
+    private RecordBytes() {}
+
+    static IndexRecord decode(byte[] encoded) {
+        return record(ByteBuffer.wrap(encoded));
+    }
+
+    static boolean isSpare(byte[] encoded) {
+        return (encoded[0] & IS_SPARE) != 0;
+    }
+
+    static byte[] written(ByteBuffer out) {
+        byte[] encoded = new byte[out.position()];
+        out.flip().get(encoded);
+        return encoded;
+    }
+
+    static void put(ByteBuffer out, IndexRecord record) {
+        Optional<Content> longer = record.intent().flatMap(IndexRecord.Intent::longer);
+        int flags = (record.isSpare() ? IS_SPARE : 0)
+                | (longer.isPresent() ? IS_APPENDING : 0)
+                | (record.writer().isMidway() ? IS_MIDWAY : 0)
+                | (record.writer().isOvertaken() ? IS_OVERTAKEN : 0)
+                | (record.isSettled() ? IS_SETTLED : 0)
+                | (record.intent().isPresent() ? HAS_INTENT : 0)
+                | (record.stamp().lists() == null ? 0 : HAS_LISTS);
+        out.put((byte) flags).putLong(record.id().value());
+        put(out, record.inode());
+        put(out, record.diskName());
+        put(out, record.content());
+        out.putLong(record.revision().logIndex()).putInt(record.revision().position());
+        put(out, record.attributes());
+        record.intent().ifPresent(intent -> {
+            put(out, intent.diskName());
+            put(out, intent.attributes());
+        });
+        put(out, record.stamp());
+        if (record.stamp().lists() != null) {
+            put(out, Bytes.utf8(record.stamp().lists()));
+        }
+        longer.ifPresent(content -> put(out, content));
+    }
+
+    static IndexRecord record(ByteBuffer in) {
+        int flags = in.get();
+        EntryId id = new EntryId(in.getLong());
+        Inode inode = inode(in);
+        DiskName diskName = diskName(in);
+        Content content = content(in);
+        Revision revision = new Revision(in.getLong(), in.getInt());
+        Attributes attributes = attributes(in);
+        Optional<IndexRecord.Intent> intent = (flags & HAS_INTENT) == 0
+                ? Optional.empty()
+                : Optional.of(new IndexRecord.Intent(diskName(in), attributes(in), Optional.empty()));
+        Stamp stamp = stamp(in);
+        if ((flags & HAS_LISTS) == 0) {
+            attributes = Owners.withoutLists(attributes);
+        } else {
+            stamp = stamp.having(bytes(in).toUtf8());
+        }
+        boolean isSpare = (flags & IS_SPARE) != 0;
+        boolean isSettled = (flags & IS_SETTLED) != 0;
+        IndexRecord record = new IndexRecord(
+                id,
+                inode,
+                diskName,
+                content,
+                revision,
+                attributes,
+                isSpare,
+                intent,
+                stamp,
+                isSettled,
+                new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
+        return (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
+    }
+
+    static void put(ByteBuffer out, Inode inode) {
+        out.putLong(inode.device())
+                .putLong(inode.number())
+                .putLong(inode.birthNanos())
+                .putLong(inode.name());
+    }
+
+    static Inode inode(ByteBuffer in) {
+        return new Inode(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    private static void put(ByteBuffer out, DiskName diskName) {
+        put(out, diskName.directory());
+        put(out, diskName.name().bytes());
+    }
+
+    private static DiskName diskName(ByteBuffer in) {
+        return new DiskName(inode(in), new Name(bytes(in)));
+    }
+
+    private static void put(ByteBuffer out, Content content) {
+        switch (content) {
+            case Content.File(Digest digest, long sizeBytes) -> {
+                out.put((byte) KINDS.indexOf(Kind.FILE)).putLong(sizeBytes);
+                put(out, digest.bytes());
+            }
+            case Content.Directory() -> out.put((byte) KINDS.indexOf(Kind.DIRECTORY));
+            case Content.Symlink(Bytes target) -> {
+                out.put((byte) KINDS.indexOf(Kind.SYMLINK));
+                put(out, target);
+            }
+        }
+    }
+
+    private static Content content(ByteBuffer in) {
+        return switch (KINDS.get(in.get())) {
+            case FILE -> {
+                long sizeBytes = in.getLong();
+                yield new Content.File(new Digest(bytes(in)), sizeBytes);
+            }
+            case DIRECTORY -> new Content.Directory();
+            case SYMLINK -> new Content.Symlink(bytes(in));
+            case SPECIAL -> throw new IllegalStateException("folder index: a record of a special file");
+        };
+    }
+
+    private static void put(ByteBuffer out, Attributes attributes) {
+        out.putInt(attributes.mode()).putLong(attributes.mtimeNanos());
+        put(out, Bytes.utf8(attributes.owner()));
+        put(out, Bytes.utf8(attributes.group()));
+    }
+
+    private static Attributes attributes(ByteBuffer in) {
+        return new Attributes(
+                in.getInt(), in.getLong(), bytes(in).toUtf8(), bytes(in).toUtf8());
+    }
+
+    private static void put(ByteBuffer out, Stamp stamp) {
+        out.put((byte) KINDS.indexOf(stamp.kind()))
+                .putLong(stamp.device())
+                .putLong(stamp.inode())
+                .putLong(stamp.birthNanos())
+                .putLong(stamp.sizeBytes())
+                .putLong(stamp.mtimeNanos())
+                .putLong(stamp.ctimeNanos())
+                .putInt(stamp.mode())
+                .putInt(stamp.links())
+                .putInt(stamp.owner())
+                .putInt(stamp.group());
+    }
+
+    private static Stamp stamp(ByteBuffer in) {
+        return new Stamp(
+                KINDS.get(in.get()),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getInt(),
+                in.getInt(),
+                in.getInt(),
+                in.getInt());
+    }
+
+    private static void put(ByteBuffer out, Bytes bytes) {
+        out.putShort((short) bytes.size()).put(bytes.unsafeArray());
+    }
+
+    private static Bytes bytes(ByteBuffer in) {
+        byte[] array = new byte[in.getShort()];
+        in.get(array);
+        return Bytes.wrap(array);
+    }
+}

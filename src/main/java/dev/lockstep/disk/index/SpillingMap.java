@@ -1,0 +1,176 @@
+package dev.lockstep.disk.index;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A sorted map whose heap use is bounded. A small map is only on the heap. A large one spills to the [Workspace], and
+/// the heap then buffers its writes. It releases its records when it becomes empty, so call [#clear] before dropping
+/// it. Thread-safe.
+
+public final class SpillingMap<K extends Comparable<K>, V> {
+    private final IndexStore store;
+    private final Supplier<byte[]> ranges;
+    private final Codec<K> keys;
+    private final Codec<V> values;
+    private final int memoryMax;
+    /// Newer than the store. An empty value is a removal that has not been written yet.
+    private final NavigableMap<K, Optional<V>> memory = new TreeMap<>();
+    /// Null while the store has no records of this map.
+    private @Nullable Range range;
+    /// No key is lower. Reading starts here, because the store steps over removed records one by one.
+    private @Nullable K floor;
+
+    private long size;
+
+    /// The keys of one map in the store.
+    private static final class Range {
+        private final byte[] prefix;
+        private final ByteBuffer buffer = ByteBuffer.allocate(Codec.BYTES_MAX);
+
+        private Range(byte[] prefix) {
+            this.prefix = prefix;
+        }
+
+        private <T> byte[] key(Codec<T> codec, T key) {
+            codec.writer().accept(buffer.clear().put(prefix), key);
+            return RecordBytes.written(buffer);
+        }
+
+        private <T> byte[] value(Codec<T> codec, T value) {
+            codec.writer().accept(buffer.clear(), value);
+            return RecordBytes.written(buffer);
+        }
+    }
+
+    /// @param ranges supplies a prefix that no other map uses
+    SpillingMap(IndexStore store, Supplier<byte[]> ranges, Codec<K> keys, Codec<V> values, int memoryMax) {
+        this.store = store;
+        this.ranges = ranges;
+        this.keys = keys;
+        this.values = values;
+        this.memoryMax = memoryMax;
+    }
+
+    public synchronized long size() {
+        return size;
+    }
+
+    public boolean isEmpty() {
+        return size() == 0;
+    }
+
+    public synchronized @Nullable V get(K key) {
+        Optional<V> buffered = memory.get(key);
+        if (buffered != null || range == null) {
+            return buffered == null ? null : buffered.orElse(null);
+        }
+        byte[] stored = store.get(range.key(keys, key));
+        return stored == null ? null : values.reader().apply(ByteBuffer.wrap(stored));
+    }
+
+    /// @return the previous value, or null
+    public synchronized @Nullable V put(K key, V value) {
+        V before = get(key);
+        size += before == null ? 1 : 0;
+        floor = floor == null || key.compareTo(floor) < 0 ? key : floor;
+        buffer(key, Optional.of(value));
+        return before;
+    }
+
+    /// Like [Map#merge].
+    public synchronized void merge(K key, V value, BinaryOperator<V> combine) {
+        V before = put(key, value);
+        if (before != null) {
+            buffer(key, Optional.of(combine.apply(before, value)));
+        }
+    }
+
+    /// @return the previous value, or null
+    public synchronized @Nullable V remove(K key) {
+        V before = get(key);
+        if (before == null) {
+            return null;
+        }
+        if (--size == 0) {
+            clear();
+        } else if (range == null) {
+            memory.remove(key);
+        } else {
+            buffer(key, Optional.empty());
+        }
+        return before;
+    }
+
+    public synchronized void clear() {
+        if (range != null) {
+            store.clear(range.prefix);
+        }
+        range = null;
+        floor = null;
+        memory.clear();
+        size = 0;
+    }
+
+    /// The next entries, in the order of their keys.
+    ///
+    /// @param last the last key that the caller has read, which may be gone by now; null to start with the first
+    public synchronized List<Map.Entry<K, V>> after(@Nullable K last, int limit) {
+        List<Map.Entry<K, V>> page = new ArrayList<>();
+        if (floor == null) {
+            return page;
+        }
+        boolean isFromStart = last == null || last.compareTo(floor) < 0;
+        K from = last == null || isFromStart ? floor : last;
+        if (range == null) {
+            memory.tailMap(from, isFromStart).entrySet().stream()
+                    .limit(limit)
+                    .forEach(one ->
+                            page.add(Map.entry(one.getKey(), one.getValue().orElseThrow())));
+        } else {
+            flush(range);
+            byte[] first = range.key(keys, from);
+            int skipped = range.prefix.length;
+            store.scan(range.prefix, isFromStart ? first : IndexStore.successor(first), (key, value) -> {
+                page.add(Map.entry(
+                        keys.reader().apply(ByteBuffer.wrap(key, skipped, key.length - skipped)),
+                        values.reader().apply(ByteBuffer.wrap(value))));
+                return page.size() < limit;
+            });
+        }
+        floor = isFromStart && !page.isEmpty() ? page.getFirst().getKey() : floor;
+        return page;
+    }
+
+    /// A cursor over the entries after a key. It misses changes behind it or within the page that it has read.
+    ///
+    /// @param start null for all entries
+    public Cursor<Map.Entry<K, V>> cursor(@Nullable K start) {
+        return new Cursor<>((last, limit) -> after(last == null ? start : last.getKey(), limit));
+    }
+
+    private void buffer(K key, Optional<V> value) {
+        memory.put(key, value);
+        if (memory.size() > memoryMax) {
+            range = range == null ? new Range(ranges.get()) : range;
+            flush(range);
+        }
+    }
+
+    private void flush(Range to) {
+        List<IndexStore.Write> writes = new ArrayList<>(memory.size());
+        memory.forEach((key, value) -> writes.add(
+                new IndexStore.Write(to.key(keys, key), value.isEmpty() ? null : to.value(values, value.get()))));
+        if (!writes.isEmpty()) {
+            store.write(writes);
+        }
+        memory.clear();
+    }
+}

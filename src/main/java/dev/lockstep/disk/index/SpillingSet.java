@@ -1,0 +1,50 @@
+package dev.lockstep.disk.index;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of a [SpillingMap]: a sorted set whose heap use is bounded. Thread-safe.
+
+public final class SpillingSet<K extends Comparable<K>> {
+    private final SpillingMap<K, Boolean> map;
+
+    SpillingSet(SpillingMap<K, Boolean> map) {
+        this.map = map;
+    }
+
+    public long size() {
+        return map.size();
+    }
+
+    public boolean isEmpty() {
+        return map.isEmpty();
+    }
+
+    public boolean contains(K element) {
+        return map.get(element) != null;
+    }
+
+    /// @return whether the element is new
+    public boolean add(K element) {
+        return map.put(element, true) == null;
+    }
+
+    public void remove(K element) {
+        map.remove(element);
+    }
+
+    public void clear() {
+        map.clear();
+    }
+
+    /// See [SpillingMap#after].
+    public List<K> after(@Nullable K last, int limit) {
+        return map.after(last, limit).stream().map(Map.Entry::getKey).toList();
+    }
+
+    /// A cursor over the elements. It misses those that are added behind it or within the page that it has read.
+    public Cursor<K> cursor() {
+        return new Cursor<>(this::after);
+    }
+}

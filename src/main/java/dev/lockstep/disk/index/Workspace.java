@@ -1,0 +1,77 @@
+package dev.lockstep.disk.index;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Temporary space in the store of the folder index, for collections that can have one element for each file. Its
+/// records are valid for one run of the node only. Thread-safe.
+
+public final class Workspace {
+    private static final byte PREFIX = 'w';
+    private static final Codec<Boolean> PRESENT = new Codec<>((_, _) -> {}, _ -> true);
+
+    /// The elements that each collection of a [Scope] keeps on the heap.
+    public static final int SCOPE_MEMORY_MAX = 8192;
+
+    private final IndexStore store;
+    private final AtomicLong ranges = new AtomicLong();
+
+    /// Removes the records of earlier runs.
+    Workspace(IndexStore store) {
+        this.store = store;
+        AtomicBoolean isAnyLeft = new AtomicBoolean();
+        store.scan(new byte[] {PREFIX}, (_, _) -> {
+            isAnyLeft.set(true);
+            return false;
+        });
+        if (isAnyLeft.get()) {
+            store.clear(new byte[] {PREFIX});
+        }
+    }
+
+    /// @param memoryMax the number of elements that the map keeps on the heap
+    public <K extends Comparable<K>, V> SpillingMap<K, V> map(Codec<K> keys, Codec<V> values, int memoryMax) {
+        return new SpillingMap<>(store, this::nextRange, keys, values, memoryMax);
+    }
+
+    /// @param memoryMax the number of elements that the set keeps on the heap
+    public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys, int memoryMax) {
+        return new SpillingSet<>(map(keys, PRESENT, memoryMax));
+    }
+
+    public Scope scope() {
+        return new Scope();
+    }
+
+    /// The collections of one task, which are released together. Not thread-safe.
+    public final class Scope implements AutoCloseable {
+        private final List<SpillingMap<?, ?>> maps = new ArrayList<>();
+
+        private Scope() {}
+
+        public <K extends Comparable<K>, V> SpillingMap<K, V> map(Codec<K> keys, Codec<V> values) {
+            SpillingMap<K, V> map = Workspace.this.map(keys, values, SCOPE_MEMORY_MAX);
+            maps.add(map);
+            return map;
+        }
+
+        public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys) {
+            return new SpillingSet<>(map(keys, PRESENT));
+        }
+
+        @Override
+        public void close() {
+            maps.forEach(SpillingMap::clear);
+        }
+    }
+
+    private byte[] nextRange() {
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put(PREFIX)
+                .putLong(ranges.incrementAndGet())
+                .array();
+    }
+}

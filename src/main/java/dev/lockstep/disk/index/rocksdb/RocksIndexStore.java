@@ -1,0 +1,296 @@
+package dev.lockstep.disk.index.rocksdb;
+
+import dev.lockstep.disk.index.IndexStore;
+import dev.lockstep.disk.index.IndexStore.Write;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/// Stores the folder index in RocksDB. Writes go to the write-ahead log without fsync: they survive the end of the
+/// process, and after a power loss a comparison of the folder restores them. Calls on a closed database would
+/// crash the process, so closing waits for running calls, and later ones fail. Any thread.
+public final class RocksIndexStore implements IndexStore {
+    private static final long CACHE_BYTES = 8 << 20;
+    private static final long WRITE_BUFFER_BYTES = 8 << 20;
+    private static final int BLOOM_BITS = 10;
+    /// Number of records that are skipped one by one before the next key is searched.
+    private static final int NEXT_MAX = 8;
+
+    /// More than any key has.
+    private static final int KEY_BYTES_MAX = 1024;
+
+    private final Path directory;
+    private final LRUCache cache;
+    private final BloomFilter bloom;
+    private final Options options;
+    private final WriteOptions writeOptions;
+    private final RocksDB db;
+    /// Closing takes the write lock, all other calls the read lock.
+    private final ReadWriteLock uses = new ReentrantReadWriteLock();
+    private volatile boolean isClosed;
+
+    private RocksIndexStore(Path directory, boolean isAfterPowerLoss) throws IOException {
+        this.directory = directory;
+        RocksDB.loadLibrary();
+        this.cache = new LRUCache(CACHE_BYTES);
+        this.bloom = new BloomFilter(BLOOM_BITS);
+        BlockBasedTableConfig table =
+                new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
+        this.options = new Options()
+                .setCreateIfMissing(true)
+                .setParanoidChecks(true)
+                .setWalRecoveryMode(
+                        isAfterPowerLoss
+                                ? WALRecoveryMode.PointInTimeRecovery
+                                : WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                .setMaxWriteBufferNumber(2)
+                .setMaxTotalWalSize(2 * WRITE_BUFFER_BYTES)
+                .setKeepLogFileNum(2)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxOpenFiles(64)
+                // By default, RocksDB divides this limit among 64 shards, so that each holds very few tables. Tables
+                // in the same shard then evict each other, and a read has to load a whole index and filter again.
+                .setTableCacheNumshardbits(0)
+                .setTableFormatConfig(table);
+        this.writeOptions = new WriteOptions();
+        RocksDB opened = null;
+        try {
+            opened = RocksDB.open(options, directory.toString());
+            opened.verifyChecksum();
+        } catch (RocksDBException refused) {
+            if (opened != null) {
+                opened.close();
+            }
+            release();
+            throw DamagedIndex.isDamage(refused)
+                    ? new DamagedIndex(directory, refused)
+                    : new IOException("folder index " + directory + ": " + refused.getMessage(), refused);
+        }
+        this.db = opened;
+    }
+
+    /// @throws DamagedIndex if the index is damaged
+    public static RocksIndexStore open(Path directory) throws IOException {
+        return new RocksIndexStore(directory, false);
+    }
+
+    /// Like [#open], but accepts that the newest records are missing.
+    public static RocksIndexStore openAfterPowerLoss(Path directory) throws IOException {
+        return new RocksIndexStore(directory, true);
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        enter();
+        try {
+            return db.get(key);
+        } catch (RocksDBException failure) {
+            throw failed("read", failure);
+        } finally {
+            leave();
+        }
+    }
+
+    /// The keys of files in one directory are mostly adjacent, and stepping to the next record is ten times as
+    /// fast as a search.
+    @Override
+    public List<byte[]> getAll(List<byte[]> keys) {
+        if (keys.isEmpty()) {
+            return List.of();
+        }
+        List<byte[]> found = new ArrayList<>(keys.size());
+        List<byte[]> inOrder = new ArrayList<>(keys);
+        inOrder.sort(Arrays::compareUnsigned);
+        enter();
+        try (Slice end = new Slice(after(inOrder.getLast()));
+                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
+                RocksIterator records = db.newIterator(bounded)) {
+            for (byte[] key : inOrder) {
+                if (goTo(key, records)) {
+                    found.add(records.value());
+                }
+            }
+            records.status();
+        } catch (RocksDBException failure) {
+            throw failed("read", failure);
+        } finally {
+            leave();
+        }
+        return found;
+    }
+
+    /// @param key not before the current record of `records`
+    /// @return whether there is a record
+    private static boolean goTo(byte[] key, RocksIterator records) {
+        for (int i = 0; i < NEXT_MAX && records.isValid(); i++) {
+            int order = Arrays.compareUnsigned(records.key(), key);
+            if (order >= 0) {
+                return order == 0;
+            }
+            records.next();
+        }
+        records.seek(key);
+        return records.isValid() && Arrays.equals(records.key(), key);
+    }
+
+    /// The first key after all that begin with the prefix. An iterator without this bound steps over every removed
+    /// record up to the next one that exists, so that deleting many files takes quadratic time.
+    private static byte[] after(byte[] prefix) {
+        for (int last = prefix.length - 1; last >= 0; last--) {
+            if (prefix[last] != (byte) 0xff) {
+                byte[] after = Arrays.copyOf(prefix, last + 1);
+                after[last]++;
+                return after;
+            }
+        }
+        byte[] afterAll = new byte[KEY_BYTES_MAX + 1];
+        Arrays.fill(afterAll, (byte) 0xff);
+        return afterAll;
+    }
+
+    @Override
+    public void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor) {
+        enter();
+        try (Slice end = new Slice(after(prefix));
+                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
+                RocksIterator records = db.newIterator(bounded)) {
+            for (records.seek(first); records.isValid(); records.next()) {
+                requireOpen();
+                byte[] key = records.key();
+                boolean isBelow =
+                        key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+                if (!isBelow || !visitor.test(key, records.value())) {
+                    return;
+                }
+            }
+            records.status();
+        } catch (RocksDBException failure) {
+            throw failed("read", failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void write(List<Write> writes) {
+        enter();
+        try (WriteBatch batch = new WriteBatch()) {
+            for (Write write : writes) {
+                if (write.value() == null) {
+                    batch.delete(write.key());
+                } else {
+                    batch.put(write.key(), write.value());
+                }
+            }
+            db.write(writeOptions, batch);
+        } catch (RocksDBException failure) {
+            throw failed("write", failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void clear(byte[] prefix) {
+        enter();
+        try {
+            db.deleteRange(writeOptions, prefix, after(prefix));
+        } catch (RocksDBException failure) {
+            throw failed("write", failure);
+        } finally {
+            leave();
+        }
+    }
+
+    /// Makes all records durable.
+    public void flush() throws IOException {
+        enter();
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
+            db.flush(waiting);
+        } catch (RocksDBException failure) {
+            throw new IOException("folder index " + directory + ": flush: " + failure.getMessage(), failure);
+        } finally {
+            leave();
+        }
+    }
+
+    private void enter() {
+        uses.readLock().lock();
+        try {
+            requireOpen();
+        } catch (IllegalStateException closed) {
+            leave();
+            throw closed;
+        }
+    }
+
+    private void leave() {
+        uses.readLock().unlock();
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the folder index is closed: " + directory);
+        }
+    }
+
+    private UncheckedIOException failed(String operation, RocksDBException failure) {
+        return new UncheckedIOException(
+                new IOException("folder index " + directory + ": " + operation + ": " + failure.getMessage(), failure));
+    }
+
+    @Override
+    public void sync() throws IOException {
+        enter();
+        try {
+            db.syncWal();
+        } catch (RocksDBException failure) {
+            throw new IOException("folder index " + directory + ": sync: " + failure.getMessage(), failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        uses.writeLock().lock();
+        try {
+            db.close();
+            release();
+        } finally {
+            uses.writeLock().unlock();
+        }
+    }
+
+    private void release() {
+        writeOptions.close();
+        options.close();
+        bloom.close();
+        cache.close();
+    }
+}

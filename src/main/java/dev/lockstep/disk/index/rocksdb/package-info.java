@@ -1,0 +1,7 @@
+/// Stores the records of the folder index in RocksDB, see [dev.lockstep.disk.index.IndexStore].
+///
+/// May use `index`.
+@NullMarked
+package dev.lockstep.disk.index.rocksdb;
+
+import org.jspecify.annotations.NullMarked;

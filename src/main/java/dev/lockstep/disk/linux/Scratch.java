@@ -1,0 +1,120 @@
+package dev.lockstep.disk.linux;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Native memory for the arguments of a system call. Used by one thread between [ScratchPool#take] and
+/// [ScratchPool#give]; freed by the garbage collector.
+public final class Scratch {
+    /// Maximum length of a path, including the final zero (`PATH_MAX`).
+    public static final int PATH_BYTES_MAX = Limits.PATH_BYTES_MAX + 1;
+
+    public static final int IO_BYTES = 64 * 1024;
+    private static final int STRUCT_BYTES = 256;
+
+    private final Arena arena = Arena.ofAuto();
+    private final MemorySegment errno = arena.allocate(NativeCalls.CAPTURE);
+    private final MemorySegment path = arena.allocate(PATH_BYTES_MAX + 8L, 8);
+    private final MemorySegment struct = arena.allocate(STRUCT_BYTES, 8);
+    private @Nullable MemorySegment io;
+
+    MemorySegment errno() {
+        return errno;
+    }
+
+    /// Memory for a structure or numbers.
+    public MemorySegment struct() {
+        return struct;
+    }
+
+    /// Memory for content or directory records, allocated on first use.
+    public MemorySegment io() {
+        MemorySegment made = io;
+        if (made == null) {
+            made = arena.allocate(IO_BYTES, 8);
+            io = made;
+        }
+        return made;
+    }
+
+    /// Writes `names[from..to)` joined by `/`, or `.` if there are none, with a final zero.
+    ///
+    /// @return the address
+    public long put(List<Name> names, int from, int to) {
+        long at = 0;
+        for (int i = from; i < to; i++) {
+            if (i > from) {
+                path.set(ValueLayout.JAVA_BYTE, at++, (byte) '/');
+            }
+            byte[] name = names.get(i).bytes().unsafeArray();
+            MemorySegment.copy(name, 0, path, ValueLayout.JAVA_BYTE, at, name.length);
+            at += name.length;
+        }
+        if (at == 0) {
+            path.set(ValueLayout.JAVA_BYTE, at++, (byte) '.');
+        }
+        path.set(ValueLayout.JAVA_BYTE, at, (byte) 0);
+        return path.address();
+    }
+
+    /// The end of the longest part of a path from `from` on that fits one call.
+    public static int chunkEnd(List<Name> names, int from) {
+        int bytes = 0;
+        int end = from;
+        while (end < names.size()) {
+            bytes += names.get(end).bytes().size() + 1;
+            if (bytes > PATH_BYTES_MAX) {
+                break;
+            }
+            end++;
+        }
+        return end;
+    }
+
+    public long put(Name name) {
+        return putText(path, name.bytes());
+    }
+
+    /// @param text at most `PATH_BYTES_MAX - 1` bytes
+    public long put(Bytes text) {
+        return putText(path, text);
+    }
+
+    /// Writes a second text, which leaves the first unchanged.
+    public long putSecond(Bytes text) {
+        return putText(io(), text);
+    }
+
+    /// Writes an empty path, for calls that identify the entry by its descriptor alone.
+    public long putNothing() {
+        path.set(ValueLayout.JAVA_BYTE, 0, (byte) 0);
+        return path.address();
+    }
+
+    /// Writes the path in `/proc/self/fd` that leads to the open file itself.
+    public long putDescriptor(int descriptor) {
+        return put(Bytes.utf8("/proc/self/fd/" + descriptor));
+    }
+
+    /// Writes the path of an entry in an open directory, for calls without a descriptor argument.
+    public long putBelow(int directory, Name name) {
+        byte[] start = ("/proc/self/fd/" + directory + "/").getBytes(StandardCharsets.US_ASCII);
+        MemorySegment.copy(start, 0, path, ValueLayout.JAVA_BYTE, 0, start.length);
+        putText(path.asSlice(start.length), name.bytes());
+        return path.address();
+    }
+
+    private static long putText(MemorySegment target, Bytes text) {
+        byte[] array = text.unsafeArray();
+        MemorySegment.copy(array, 0, target, ValueLayout.JAVA_BYTE, 0, array.length);
+        target.set(ValueLayout.JAVA_BYTE, array.length, (byte) 0);
+        return target.address();
+    }
+}

@@ -1,0 +1,259 @@
+package dev.lockstep.disk.owners;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.Rights;
+import dev.lockstep.disk.folder.metadata.AccessList;
+import dev.lockstep.disk.folder.metadata.AccessLists;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.NativeCalls;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.FileSystems;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The users of this machine and their access to files, by permission bits and access control lists. Any thread; a
+/// lookup may take as long as the directory service does.
+public final class LocalUsers {
+    public static final int READ = 4;
+    public static final int WRITE = 2;
+    /// For directories.
+    public static final int SEARCH = 1;
+    /// As `ls -l` needs it. The kernel checks these two one by one, so different groups may grant them.
+    public static final int LIST = READ | SEARCH;
+
+    private static final MethodHandle GROUPS_OF = NativeCalls.function(
+            "getgrouplist",
+            FunctionDescriptor.of(
+                    ValueLayout.JAVA_INT,
+                    ValueLayout.JAVA_LONG,
+                    ValueLayout.JAVA_INT,
+                    ValueLayout.JAVA_LONG,
+                    ValueLayout.JAVA_LONG));
+    /// NGROUPS_MAX of the kernel, plus the primary group.
+    private static final int GROUPS_MAX = 65_537;
+    private static final int GROUPS_USUAL = 64;
+    private static final long AGE_NANOS = 10_000_000_000L;
+    private static final int KEPT_MAX = 1000;
+    private static final int SET_GROUP = 02000;
+    private static final int UMASK = 022;
+    /// An id that no entry and no list has.
+    private static final int STRANGER = -2;
+
+    private final LongSupplier clock;
+    private final Accounts users;
+    private final Accounts groups;
+    private final Owners owners;
+    private final Map<Integer, Memberships> memberships = new ConcurrentHashMap<>();
+
+    private record Memberships(Set<Integer> groups, long sinceNanos) {}
+
+    /// @param clock monotonic, nanoseconds
+    public LocalUsers(LongSupplier clock) {
+        this(clock, () -> false);
+    }
+
+    /// @param isByNumber whether the cluster replicates owners by number
+    public LocalUsers(LongSupplier clock, BooleanSupplier isByNumber) {
+        this.clock = clock;
+        this.users = Accounts.users(clock, isByNumber);
+        this.groups = Accounts.groups(clock, isByNumber);
+        this.owners = new Owners(clock, isByNumber);
+    }
+
+    /// A name to show to the user.
+    public String name(int user) {
+        String name = users.name(user);
+        return user == 0 ? "root" : name.isEmpty() ? "user " + user : name;
+    }
+
+    /// A replicated name to show to the user.
+    public static String shown(String owner) {
+        if (owner.equals(Accounts.ROOT_NUMBER)) {
+            return Owners.ROOT;
+        }
+        int number = Accounts.number(owner);
+        return number == Accounts.UNKNOWN ? owner : "user " + Integer.toUnsignedString(number);
+    }
+
+    /// The id of a user. Java shows only its name, or the number if it has none.
+    ///
+    /// @return empty if unknown
+    public OptionalInt id(UserPrincipal user) throws IOException {
+        int id = users.id(user.getName());
+        if (id != Accounts.UNKNOWN) {
+            return OptionalInt.of(id);
+        }
+        UserPrincipal root =
+                FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName("0");
+        if (user.equals(root)) {
+            return OptionalInt.of(0);
+        }
+        try {
+            int number = Integer.parseInt(user.getName());
+            return number == 0 ? OptionalInt.empty() : OptionalInt.of(number);
+        } catch (NumberFormatException unknown) {
+            return OptionalInt.empty();
+        }
+    }
+
+    public boolean isMember(int user, String group) {
+        int id = groups.id(group);
+        return id != Accounts.UNKNOWN && groupsOf(user).contains(id);
+    }
+
+    /// The attributes that the kernel gives a file or directory which a user creates with the usual umask.
+    ///
+    /// @param directory the parent, with its access control lists
+    public Attributes ofNew(int user, Kind kind, Stamp directory) {
+        int asked = kind == Kind.DIRECTORY ? 0777 : 0666;
+        AccessList defaults = lists(directory).defaults();
+        AccessList access = defaults.isEmpty() ? AccessList.of(asked & ~UMASK) : defaults.inherited(asked);
+        AccessLists lists = new AccessLists(access, kind == Kind.DIRECTORY ? defaults : AccessList.NONE);
+        int group = (directory.mode() & SET_GROUP) == 0 ? users.groupOf(user) : directory.group();
+        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
+        Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
+        if (owners.isByNumber()) {
+            // Requests with a credential count as root's. Their files belong to the owner of the directory.
+            return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
+        }
+        // Without a name the file would get the group of a symlink that it replaces.
+        boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
+        return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
+    }
+
+    private static AccessLists lists(Stamp entry) {
+        return AccessLists.parse(entry.lists() == null ? "" : entry.lists());
+    }
+
+    public boolean isOwner(int user, Attributes agreed) {
+        return user != 0 && users.id(agreed.owner()) == user;
+    }
+
+    /// @param rights all that are requested
+    /// @param entry  with its access control lists
+    public boolean may(int user, int rights, Stamp entry) {
+        return may(user, groupsOf(user), rights, entry);
+    }
+
+    private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry) {
+        AccessList list = lists(entry).access();
+        AccessList rules = list.isEmpty() ? AccessList.of(entry.mode()) : list;
+        return checks(rights).allMatch(one -> rules.allows(one, user, groups, entry.owner(), entry.group()));
+    }
+
+    private static IntStream checks(int rights) {
+        return rights == LIST ? IntStream.of(READ, SEARCH) : IntStream.of(rights);
+    }
+
+    /// Whether somebody besides root has a permission for one entry, and lacks one for another. Considers the users
+    /// that the entries name, and strangers in up to two of the groups that they name.
+    ///
+    /// @param open   with its access control lists
+    /// @param closed with its access control lists
+    public boolean isAnybodyOnlyIn(Stamp open, int has, Stamp closed, int lacks) {
+        Set<Integer> named = new HashSet<>(List.of(open.owner(), closed.owner()));
+        Set<Integer> teams = new HashSet<>(List.of(open.group(), closed.group(), STRANGER));
+        for (Stamp entry : List.of(open, closed)) {
+            for (String who : lists(entry).access().named()) {
+                (who.startsWith("u") ? named : teams).add(Integer.parseInt(who.substring(2)));
+            }
+        }
+        named.remove(0);
+        BiPredicate<Integer, Set<Integer>> isOnlyIn =
+                (user, groups) -> may(user, groups, has, open) && !may(user, groups, lacks, closed);
+        return named.stream().anyMatch(user -> isOnlyIn.test(user, groupsOf(user)))
+                || teams.stream()
+                        .flatMap(one -> teams.stream().map(other -> Set.copyOf(List.of(one, other))))
+                        .anyMatch(both -> isOnlyIn.test(STRANGER, both));
+    }
+
+    /// Gives an entry the permission bits and access control lists of another one. On a file system without lists,
+    /// nobody gets more than they allow.
+    ///
+    /// @param like with its access control lists
+    /// @return false if the entry lacks an access list now
+    public static boolean allowLike(Stamp like, Rights rights) throws FolderException {
+        int mode = like.mode() & Attributes.MODE_MASK;
+        AccessLists lists = lists(like);
+        if (rights.setLists(mode, lists.toString())) {
+            return true;
+        }
+        rights.setMode(lists.access().isEmpty() ? mode : lists.access().modeAlone());
+        return lists.access().isEmpty();
+    }
+
+    /// @param rights all that are requested
+    /// @param agreed replicated attributes of an entry, which may be missing on this disk
+    public boolean may(int user, int rights, Attributes agreed) {
+        AccessList named = AccessLists.in(agreed.group()).access();
+        AccessList list = named.isEmpty()
+                ? AccessList.of(agreed.mode())
+                : named.under(agreed.mode()).translated(this::id);
+        int group = groups.id(AccessLists.groupIn(agreed.group()));
+        return checks(rights).allMatch(one -> list.allows(one, user, groupsOf(user), users.id(agreed.owner()), group));
+    }
+
+    private String id(String who) {
+        int id = (who.startsWith("u") ? users : groups).id(who.substring(2));
+        return id == Accounts.UNKNOWN ? "" : who.substring(0, 2) + id;
+    }
+
+    private Set<Integer> groupsOf(int user) {
+        long nowNanos = clock.getAsLong();
+        Memberships known = memberships.get(user);
+        if (known == null || nowNanos - known.sinceNanos() > AGE_NANOS) {
+            known = new Memberships(ask(users.name(user), users.groupOf(user)), nowNanos);
+            if (memberships.size() >= KEPT_MAX) {
+                memberships.clear();
+            }
+            memberships.put(user, known);
+        }
+        return known.groups();
+    }
+
+    private static Set<Integer> ask(String name, int own) {
+        if (name.isEmpty()) {
+            return Set.of();
+        }
+        Set<Integer> few = ask(name, own, GROUPS_USUAL);
+        return few.isEmpty() ? ask(name, own, GROUPS_MAX) : few;
+    }
+
+    /// @return empty if there are more than `room`
+    private static Set<Integer> ask(String name, int own, int room) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment ids = arena.allocate(ValueLayout.JAVA_INT, room);
+            MemorySegment count = arena.allocateFrom(ValueLayout.JAVA_INT, room);
+            int found = (int)
+                    GROUPS_OF.invokeExact(arena.allocateFrom(name).address(), own, ids.address(), count.address());
+            return found < 0
+                    ? Set.of()
+                    : Arrays.stream(ids.toArray(ValueLayout.JAVA_INT))
+                            .limit(found)
+                            .boxed()
+                            .collect(Collectors.toSet());
+        } catch (RuntimeException | Error thrown) {
+            throw thrown;
+        } catch (Throwable impossible) {
+            throw new IllegalStateException("a downcall throws nothing checked", impossible);
+        }
+    }
+}

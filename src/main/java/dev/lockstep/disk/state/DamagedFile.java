@@ -1,0 +1,13 @@
+package dev.lockstep.disk.state;
+
+import dev.lockstep.base.model.LostStore;
+import java.nio.file.Path;
+
+/// A small file of the state directory has a wrong checksum.
+public final class DamagedFile extends LostStore {
+    private static final long serialVersionUID = 1;
+
+    public DamagedFile(Path file, String wayOut) {
+        super("the file " + file + " is damaged: " + wayOut);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.lockstep.disk.state;
+
+import dev.lockstep.base.model.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Distinguishes a disk that is not mounted from one that is lost. Without its disk, a member looks like a machine
+/// with an empty one, and would be replaced. So the mount points of folder and state directory are remembered beside
+/// the settings, and `/etc/fstab` is read, too. Stateless.
+///
+/// @param record the file with the mount points, one in each line
+public record ExpectedMounts(Machine machine, Path record, Path fstab) {
+    public static ExpectedMounts beside(Path settings) {
+        return new ExpectedMounts(
+                Machine.real(),
+                settings.resolveSibling("." + settings.getFileName() + ".mounts"),
+                Path.of("/etc/fstab"));
+    }
+
+    /// Remembers where the directories of a member are mounted now. Durable on return. Does nothing if the settings
+    /// are on a read-only file system.
+    public void remember(NodeHome home) {
+        List<Path> mounted = machine.mountPoints();
+        String text = directories(home)
+                .flatMap(
+                        directory -> mounted.stream()
+                                .filter(directory::startsWith)
+                                .max(Comparator.comparingInt(Path::getNameCount))
+                                .stream())
+                .filter(point ->
+                        point.getNameCount() > 0 && !record.toAbsolutePath().startsWith(point))
+                .distinct()
+                .map(point -> point + "\n")
+                .collect(Collectors.joining());
+        try {
+            if (text.isEmpty()) {
+                Files.deleteIfExists(record);
+            } else if (!lines(record).equals(text.lines().toList())) {
+                new DurableFiles().write(record, Bytes.utf8(text));
+            }
+        } catch (IOException unwritable) {
+            // The entry in fstab still counts.
+        }
+    }
+
+    /// For a machine without a state.
+    ///
+    /// @return a line for people if the disk of folder or state directory is not mounted
+    public Optional<String> obstacle(NodeHome home) {
+        List<Path> mounted = machine.mountPoints();
+        Predicate<Path> isAway = point -> !mounted.isEmpty()
+                && !mounted.contains(resolved(point))
+                && directories(home).anyMatch(directory -> directory.startsWith(resolved(point)));
+        return lines(record).stream()
+                .map(Path::of)
+                .filter(isAway)
+                .findFirst()
+                .map(point -> unmounted(point, "delete " + record))
+                .or(() -> inFstab()
+                        .filter(isAway)
+                        .findFirst()
+                        .map(point -> unmounted(point, "remove its line from " + fstab)));
+    }
+
+    /// @throws StartRefused if there is an [#obstacle]
+    public void require(NodeHome home) throws StartRefused {
+        Optional<String> obstacle = obstacle(home);
+        if (obstacle.isPresent()) {
+            throw StartRefused.forNow(obstacle.get());
+        }
+    }
+
+    private static String unmounted(Path point, String wayOut) {
+        return "no disk is mounted at " + point
+                + ": mount it, or an empty one if it is lost; to use the bare directory, " + wayOut;
+    }
+
+    /// The mount points that the machine mounts at boot, see fstab(5).
+    private Stream<Path> inFstab() {
+        return lines(fstab).stream()
+                .map(line -> line.strip().split("\\s+"))
+                .filter(words -> words.length > 3 && !words[0].startsWith("#") && words[1].startsWith("/"))
+                .filter(words -> !List.of(words[3].split(",")).contains("noauto"))
+                .map(words -> Path.of(Machine.unescape(words[1])))
+                .filter(point -> point.getNameCount() > 0);
+    }
+
+    private static Stream<Path> directories(NodeHome home) {
+        return Stream.of(home.folder(), home.state()).map(ExpectedMounts::resolved);
+    }
+
+    /// Follows the symlinks in the part of the path that exists.
+    private static Path resolved(Path path) {
+        Path absolute = path.toAbsolutePath().normalize();
+        try {
+            return absolute.toRealPath();
+        } catch (IOException missing) {
+            Path parent = absolute.getParent();
+            return parent == null ? absolute : resolved(parent).resolve(absolute.getFileName());
+        }
+    }
+
+    private static List<String> lines(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+        } catch (IOException none) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.lockstep.disk.state;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Escaped;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Facts about the operating system and this process. Stateless.
+///
+/// @param proc             mount point of procfs, `/proc`
+/// @param fileNameEncoding encoding that this Java process uses for file names, such as `UTF-8`
+public record Machine(Path proc, String fileNameEncoding) {
+    public static final String BOOT_ID = "lockstep.bootId";
+
+    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
+
+    public static Machine real() {
+        return new Machine(Path.of("/proc"), System.getProperty("sun.jnu.encoding", "unknown"));
+    }
+
+    /// Identifies a directory on this machine.
+    ///
+    /// @param device of its file system; may change at a boot
+    /// @param inode  of the directory
+    public record DirectoryId(String device, String inode) {}
+
+    /// Tests can set another value by the system property [#BOOT_ID].
+    ///
+    /// @return an id that changes at every boot; empty if unknown
+    public Optional<String> bootId() {
+        String pretended = System.getProperty(BOOT_ID);
+        return pretended != null ? Optional.of(pretended) : line(proc.resolve("sys/kernel/random/boot_id"));
+    }
+
+    /// @return time of the boot in nanoseconds since 1970, accurate to a second; empty if unknown
+    public OptionalLong bootNanos() {
+        try (Stream<String> lines = Files.lines(proc.resolve("stat"))) {
+            return lines.filter(line -> line.matches("btime \\d{1,12}"))
+                    .mapToLong(line -> Long.parseLong(line, 6, line.length(), 10))
+                    .map(TimeUnit.SECONDS::toNanos)
+                    .findFirst();
+        } catch (IOException | UncheckedIOException unknown) {
+            return OptionalLong.empty();
+        }
+    }
+
+    DirectoryId id(Path directory) throws IOException {
+        return new DirectoryId(
+                String.valueOf(Files.getAttribute(directory, "unix:dev")),
+                String.valueOf(Files.getAttribute(directory, "unix:ino")));
+    }
+
+    /// Identifies the mount that contains a directory, as `namespace/others/number`. Every start of a container or
+    /// service has its own mount namespace, and the kernel reuses the ids of namespaces and mounts. `others` is a
+    /// hash of the other mounts, which distinguishes two namespaces with the same id. Numbers of different
+    /// namespaces are not comparable.
+    String mount(Path directory) {
+        String table;
+        List<String> mounts;
+        try {
+            table = Files.readSymbolicLink(proc.resolve("self/ns/mnt")).toString();
+            mounts = Files.readAllLines(proc.resolve("self/mountinfo"));
+        } catch (IOException unknown) {
+            return "unknown/0";
+        }
+        String number = "0";
+        int others = 0;
+        int longest = -1;
+        for (String mount : mounts) {
+            String[] words = mount.split(" ");
+            if (words.length < 5) {
+                continue;
+            }
+            Path point = Path.of(unescape(words[4]));
+            if (directory.startsWith(point) && point.getNameCount() >= longest) {
+                longest = point.getNameCount();
+                others += number.hashCode();
+                number = words[0];
+            } else {
+                others += words[0].hashCode();
+            }
+        }
+        return table + "/" + Integer.toHexString(others) + "/" + number;
+    }
+
+    /// @return none if they are unknown
+    List<Path> mountPoints() {
+        try {
+            return new String(Files.readAllBytes(proc.resolve("self/mountinfo")), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.split(" "))
+                    .filter(words -> words.length > 4)
+                    .map(words -> Path.of(unescape(words[4])))
+                    .toList();
+        } catch (IOException unknown) {
+            return List.of();
+        }
+    }
+
+    static String unescape(String text) {
+        Matcher octal = OCTAL.matcher(text);
+        return octal.replaceAll(
+                match -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 8))));
+    }
+
+    /// @return such as `java (pid 4711)`
+    String program(long pid) {
+        String name = line(proc.resolve(pid + "/comm")).orElse("a program");
+        return Escaped.of(Bytes.utf8(name)) + " (pid " + pid + ")";
+    }
+
+    /// Whether a process runs this program.
+    public boolean isLockstep(long pid) {
+        return line(proc.resolve(pid + "/cmdline")).orElse("").contains("\0dev.lockstep.cli.Lockstep\0");
+    }
+
+    /// @return the process that holds the lock on the directory; empty if unknown
+    Optional<Long> lockHolder(DirectoryId directory) {
+        List<String> locks;
+        try {
+            locks = Files.readAllLines(proc.resolve("locks"));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+        return locks.stream()
+                .map(line -> line.trim().split("\\s+"))
+                .filter(words -> words.length > 5
+                        && words[1].equals("FLOCK")
+                        && words[5].endsWith(":" + directory.inode())
+                        && words[4].matches("\\d{1,9}"))
+                .map(words -> Long.valueOf(words[4]))
+                .filter(pid -> pid > 0)
+                .findFirst();
+    }
+
+    private static Optional<String> line(Path file) {
+        try {
+            String text = Files.readString(file).strip();
+            return text.isEmpty() ? Optional.empty() : Optional.of(text);
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+}

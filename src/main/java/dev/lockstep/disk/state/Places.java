@@ -1,0 +1,121 @@
+package dev.lockstep.disk.state;
+
+import dev.lockstep.base.model.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The directories of this machine that are mounted into a folder: the lines of `/etc/fstab` with the option
+/// `x-lockstep`, see fstab(5).
+public record Places(Path fstab) {
+    private static final String MARK = "x-lockstep";
+
+    /// A missing directory must not stop the boot.
+    private static final String OPTIONS = "bind,nofail,x-systemd.before=lockstep.service," + MARK;
+
+    private static final Pattern ESCAPED = Pattern.compile("\\\\([0-7]{3})");
+    private static final Pattern TO_ESCAPE = Pattern.compile("[ \t\n\\\\]");
+
+    /// @param directory where programs use the files
+    /// @param point     its name in the folder, a whole path
+    public record Mount(Path directory, Path point) {
+        public Path folder() {
+            return point.resolveSibling("");
+        }
+    }
+
+    public static Places ofMachine() {
+        return new Places(Path.of("/etc/fstab"));
+    }
+
+    /// Empty also if the file cannot be read.
+    public List<Mount> all() {
+        try {
+            return lines().stream().flatMap(line -> mount(line).stream()).toList();
+        } catch (IOException unreadable) {
+            return List.of();
+        }
+    }
+
+    /// The places of one folder.
+    public List<Mount> of(Path folder) {
+        return all().stream().filter(place -> isIn(folder, place)).toList();
+    }
+
+    private static boolean isIn(Path folder, Mount place) {
+        try {
+            return Files.isSameFile(folder, place.folder());
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /// The same file under its name in a folder; the path itself if it is in no place.
+    public Path inFolder(Path path) {
+        return all().stream()
+                .filter(one -> path.startsWith(one.directory()))
+                .map(one -> one.point().resolve(one.directory().relativize(path)))
+                .findFirst()
+                .orElse(path);
+    }
+
+    public void add(Mount mount) throws IOException {
+        List<String> lines = without(mount);
+        lines.add(field(mount.directory()) + " " + field(mount.point()) + " none " + OPTIONS + " 0 0");
+        write(lines);
+    }
+
+    public void remove(Mount mount) throws IOException {
+        write(without(mount));
+    }
+
+    private List<String> without(Mount gone) throws IOException {
+        List<String> lines = new ArrayList<>(lines());
+        lines.removeIf(line -> mount(line).equals(Optional.of(gone)));
+        return lines;
+    }
+
+    /// One letter for each byte, so that other lines stay as they are.
+    private List<String> lines() throws IOException {
+        return Files.exists(fstab) ? Files.readAllLines(fstab, StandardCharsets.ISO_8859_1) : List.of();
+    }
+
+    private static Optional<Mount> mount(String line) {
+        String[] fields = line.strip().split("[ \t]+");
+        return fields.length > 3
+                        && !fields[0].startsWith("#")
+                        && List.of(fields[3].split(",")).contains(MARK)
+                ? Optional.of(new Mount(path(fields[0]), path(fields[1])))
+                : Optional.empty();
+    }
+
+    private static Path path(String field) {
+        String bytes = ESCAPED.matcher(field)
+                .replaceAll(one -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(one.group(1), 8))));
+        return Path.of(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+    }
+
+    private static String field(Path path) {
+        String bytes = new String(path.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return TO_ESCAPE
+                .matcher(bytes)
+                .replaceAll(one ->
+                        String.format(Locale.ROOT, "\\\\%03o", (int) one.group().charAt(0)));
+    }
+
+    /// Whole or not at all: the machine boots by this file.
+    private void write(List<String> lines) throws IOException {
+        String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+        if (!new DurableFiles().tryRewrite(fstab, Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)))) {
+            throw new IOException("cannot replace " + fstab + ": it is a mount point, or read-only");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package dev.lockstep.disk.state;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts how long this node has run, over all its starts. Ages by this count do not jump when somebody sets the
+/// wall clock, or when it is wrong at one start. While the node does not run, nothing ages. Thread-safe.
+public final class RunningTime implements AutoCloseable {
+    private static final String FILE = "running";
+    private static final Pattern SPAN = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (-?\\d{1,18})");
+    private static final long SAVE_EVERY_MILLIS = Duration.ofHours(1).toMillis();
+    /// The wall clock was set if it has moved by more than this against the count.
+    private static final long STEP_MILLIS = Duration.ofSeconds(10).toMillis();
+    /// Beyond this the oldest span is dropped, and files from that time count as younger.
+    private static final int SPANS_MAX = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(RunningTime.class);
+
+    private final Path directory;
+    private final DurableFiles files;
+    private final LongSupplier nanoTime;
+    private final InstantSource wallClock;
+    private final long startedNanos;
+    /// The count at the start.
+    private final long beforeMillis;
+    /// In the order of the count. Never empty.
+    private final List<Span> spans;
+    private long savedMillis;
+
+    /// A time in which nobody set the wall clock.
+    ///
+    /// @param fromMillis  count at its begin
+    /// @param toMillis    count at its end
+    /// @param aheadMillis wall clock minus count
+    private record Span(long fromMillis, long toMillis, long aheadMillis) {}
+
+    private RunningTime(
+            Path directory, DurableFiles files, LongSupplier nanoTime, InstantSource wallClock, List<Span> spans) {
+        this.directory = directory;
+        this.files = files;
+        this.nanoTime = nanoTime;
+        this.wallClock = wallClock;
+        this.startedNanos = nanoTime.getAsLong();
+        this.beforeMillis = spans.isEmpty() ? 0 : spans.getLast().toMillis();
+        this.savedMillis = beforeMillis;
+        this.spans = spans;
+        spans.add(new Span(beforeMillis, beforeMillis, wallClock.millis() - beforeMillis));
+    }
+
+    /// @param directory the state directory
+    /// @param nanoTime  monotonic
+    public static RunningTime open(Path directory, DurableFiles files, LongSupplier nanoTime, InstantSource wallClock)
+            throws IOException {
+        List<Span> spans = new ArrayList<>();
+        try {
+            Matcher span = SPAN.matcher(CheckedFile.read(directory, FILE).orElse(""));
+            while (span.find()) {
+                spans.add(new Span(
+                        Long.parseLong(span.group(1)), Long.parseLong(span.group(2)), Long.parseLong(span.group(3))));
+            }
+        } catch (DamagedFile damaged) {
+            log.atWarn().addKeyValue("cause", damaged.getMessage()).log("the count of the running time begins anew");
+        }
+        return new RunningTime(directory, files, nanoTime, wallClock, spans);
+    }
+
+    public synchronized Duration total() {
+        return Duration.ofMillis(count());
+    }
+
+    /// How long the node has run since the wall clock showed a time. If it showed it more than once, the last time
+    /// counts; if it never did, the next start after it.
+    ///
+    /// @param wallNanos since 1970, such as the ctime of a file
+    public synchronized Duration since(long wallNanos) {
+        long nowMillis = count();
+        long wallMillis = TimeUnit.NANOSECONDS.toMillis(wallNanos);
+        OptionalLong then = spans.stream()
+                .filter(span -> wallMillis - span.aheadMillis() >= span.fromMillis() - STEP_MILLIS
+                        // A killed run has lost the end of its span.
+                        && wallMillis - span.aheadMillis() <= span.toMillis() + SAVE_EVERY_MILLIS)
+                .mapToLong(span -> wallMillis - span.aheadMillis())
+                .max();
+        long atMillis = then.orElseGet(() -> spans.stream()
+                .filter(span -> span.fromMillis() + span.aheadMillis() > wallMillis)
+                .mapToLong(Span::fromMillis)
+                .findFirst()
+                .orElse(nowMillis));
+        return Duration.ofMillis(Math.max(0, nowMillis - atMillis));
+    }
+
+    private long count() {
+        long nowMillis = beforeMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startedNanos);
+        long aheadMillis = wallClock.millis() - nowMillis;
+        Span last = spans.getLast();
+        if (Math.abs(aheadMillis - last.aheadMillis()) <= STEP_MILLIS) {
+            spans.set(spans.size() - 1, new Span(last.fromMillis(), nowMillis, last.aheadMillis()));
+        } else {
+            spans.add(new Span(last.toMillis(), nowMillis, aheadMillis));
+        }
+        if (spans.size() > SPANS_MAX) {
+            spans.removeFirst();
+        }
+        if (nowMillis - savedMillis >= SAVE_EVERY_MILLIS) {
+            save(nowMillis);
+        }
+        return nowMillis;
+    }
+
+    private void save(long nowMillis) {
+        savedMillis = nowMillis;
+        StringBuilder text = new StringBuilder();
+        spans.forEach(span -> text.append(span.fromMillis())
+                .append(' ')
+                .append(span.toMillis())
+                .append(' ')
+                .append(span.aheadMillis())
+                .append('\n'));
+        try {
+            CheckedFile.write(files, directory, FILE, text.toString());
+        } catch (IOException failure) {
+            // Files only count as younger than they are.
+            log.atWarn().addKeyValue("cause", failure.toString()).log("the running time could not be saved");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        save(count());
+    }
+}

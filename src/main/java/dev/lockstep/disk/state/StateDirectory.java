@@ -1,0 +1,188 @@
+package dev.lockstep.disk.state;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/// A node's private directory. It is locked together with the folder while the node runs. One thread.
+public final class StateDirectory implements AutoCloseable {
+    public static final String INCARNATION = "incarnation";
+    private static final List<String> PARTS = List.of("raft", "catalog", "index", "keys", "barrier");
+
+    private final Path path;
+    private final DurableFiles files;
+    private final DirectoryLock stateLock;
+    private final DirectoryLock folderLock;
+    private volatile boolean hasOwnerNumbers;
+
+    private StateDirectory(Path path, DurableFiles files, DirectoryLock stateLock, DirectoryLock folderLock) {
+        this.path = path;
+        this.files = files;
+        this.stateLock = stateLock;
+        this.folderLock = folderLock;
+    }
+
+    /// Another node is using this directory.
+    public static final class InUse extends StartRefused {
+        private final String fact;
+
+        private InUse(String fact, String wayOut) {
+            super(fact + wayOut, true);
+            this.fact = fact;
+        }
+
+        /// The directory and the process that uses it, without the remedy.
+        public String fact() {
+            return fact;
+        }
+    }
+
+    /// Creates missing directories and locks the state directory and the folder.
+    ///
+    /// @throws StartRefused if another node uses one of the two, the folder is missing, or a newer build has
+    ///     written the state
+    public static StateDirectory open(NodeHome home, Machine machine, DurableFiles files)
+            throws IOException, StartRefused {
+        StateFormat.require(home.state());
+        boolean isFolderThere = Files.exists(home.folder());
+        if (!isFolderThere && hasRun(home.state())) {
+            throw StartRefused.forNow("the folder " + home.folder() + " is gone, but the state directory "
+                    + home.state() + " knows its files: mount it or bring it back; if it is lost, remove the state"
+                    + " directory and run on a living node: lockstep members replace " + home.node());
+        }
+        make(home.folder());
+        make(home.state());
+        DirectoryLock stateLock = lock(home.state(), machine, "state directory", ": a node can run once only");
+        try {
+            Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
+            DirectoryLock folderLock =
+                    lock(home.folder(), machine, "folder", ": give every node a folder of its own (--folder)");
+            StateDirectory opened = new StateDirectory(home.state(), files, stateLock, folderLock);
+            opened.prepare();
+            StateFormat.raise(files, home.state(), StateFormat.USUAL);
+            return opened;
+        } catch (IOException | StartRefused failed) {
+            stateLock.close();
+            throw failed;
+        }
+    }
+
+    private static void make(Path directory) throws IOException {
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException failed) {
+            throw DurableFiles.named("make the directory", directory, failed);
+        }
+    }
+
+    private static DirectoryLock lock(Path directory, Machine machine, String what, String wayOut)
+            throws IOException, StartRefused {
+        Optional<DirectoryLock> lock = DirectoryLock.tryLock(directory);
+        if (lock.isPresent()) {
+            return lock.get();
+        }
+        String holder =
+                machine.lockHolder(machine.id(directory)).map(machine::program).orElse("another node");
+        throw new InUse("the " + what + " " + directory + " is in use by " + holder, wayOut);
+    }
+
+    /// Whether a process of this machine has locked this state directory. Does not take the lock.
+    public static boolean isLocked(Path state, Machine machine) {
+        try {
+            return machine.lockHolder(machine.id(state)).isPresent();
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    private void prepare() throws IOException {
+        try {
+            for (String part : PARTS) {
+                make(path.resolve(part));
+            }
+            files.write(
+                    path.resolve("node.pid"), Bytes.utf8(ProcessHandle.current().pid() + "\n"));
+        } catch (IOException failed) {
+            folderLock.close();
+            throw failed;
+        }
+    }
+
+    /// Whether a node runs with this state now.
+    public static boolean isInUse(Path state) throws IOException {
+        Optional<DirectoryLock> lock = DirectoryLock.tryLock(state);
+        lock.ifPresent(DirectoryLock::close);
+        return lock.isEmpty();
+    }
+
+    /// Whether a node has run with this state. If not, it has never voted or placed anything.
+    public static boolean hasRun(Path state) {
+        return Files.exists(state.resolve(INCARNATION));
+    }
+
+    public Path part(String name) {
+        return path.resolve(name);
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /// @param hasPlaced whether this store has taken part before
+    /// @throws StartRefused if the number of its last start is missing, by which the cluster remembers its
+    ///     operations
+    public void requireCounted(boolean hasPlaced) throws StartRefused {
+        if (hasPlaced && !Files.exists(path.resolve(INCARNATION))) {
+            throw new StartRefused("the file " + path.resolve(INCARNATION)
+                    + " is missing: this store cannot go on; on a" + " living node: lockstep members replace NODE");
+        }
+    }
+
+    /// Returns the number of this start, which is higher than all before it. Durable on return. The cluster
+    /// remembers the store's operations by this number, so it must never repeat, even if the directory is restored
+    /// from a backup: hence it is at least the current time in seconds.
+    ///
+    /// @throws DamagedFile if the last number cannot be read
+    public long nextStart(InstantSource clock) throws IOException {
+        long last = clock.instant().getEpochSecond() - 1;
+        Optional<String> counted = CheckedFile.read(path, INCARNATION);
+        if (counted.isPresent()) {
+            last = Math.max(last, Long.parseLong(counted.get().strip()));
+        }
+        CheckedFile.write(files, path, INCARNATION, (last + 1) + "\n");
+        FailPoint.INCARNATION_COUNTED.reach();
+        return last + 1;
+    }
+
+    /// Keeps out the builds that would misread owners by number. Only the first call writes.
+    ///
+    /// @throws UncheckedIOException if that cannot be recorded
+    public void useOwnerNumbers() {
+        try {
+            if (!hasOwnerNumbers) {
+                StateFormat.raise(files, path, StateFormat.OWNER_NUMBERS);
+                hasOwnerNumbers = true;
+            }
+        } catch (IOException | StartRefused failed) {
+            throw new UncheckedIOException(new IOException(failed.getMessage(), failed));
+        }
+    }
+
+    /// Records the API's address, where commands on this machine find it.
+    public void announceApi(String address) throws IOException {
+        files.write(path.resolve("api"), Bytes.utf8(address + "\n"));
+    }
+
+    @Override
+    public void close() {
+        folderLock.close();
+        stateLock.close();
+    }
+}

@@ -1,8 +1,0 @@
-/// Changes files on request: writes, renames, restores, and resolves conflicts. In: requests of users. Out: proposals
-/// that no scan has made, which the log decides like any other.
-///
-/// May use `catalog`, `consensus`, `content`, `query`, `replica` and `transfer`.
-@NullMarked
-package dev.lockstep.edit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,191 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.history.query.FolderHistory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Lists conflict copies, and resolves each conflict with one proposal. Any thread.
+public final class Conflicts {
+    private final Catalog catalog;
+    private final Edits edits;
+
+    Conflicts(Catalog catalog, Edits edits) {
+        this.catalog = catalog;
+        this.edits = edits;
+    }
+
+    /// The contents to keep. The others remain in history.
+    public enum Keep {
+        /// Deletes the copy.
+        FILE,
+        /// Replaces the file by the copy.
+        COPY,
+        /// Renames the copy.
+        BOTH
+    }
+
+    /// @param copyRevision the copy's revision that the user saw
+    /// @param fileRevision the file's revision that the user saw; empty if there was no file
+    public record Settlement(RelativePath copy, Revision copyRevision, Optional<Revision> fileRevision, Keep keep) {}
+
+    // --- listing ---
+
+    /// The oldest conflict copies.
+    public List<Conflict> list(int limit) {
+        return catalog.walk(view -> {
+            List<Conflict> conflicts = new ArrayList<>();
+            long weight = 0;
+            for (Entry copy : view.conflictCopies(limit)) {
+                RelativePath path = weight < Limits.LIST_WEIGHT_MAX ? view.path(copy.id()) : null;
+                if (path != null) {
+                    // Only its text stays.
+                    weight += 4L * path.toBytes().size();
+                    conflicts.add(conflict(view, path, copy));
+                }
+            }
+            return conflicts;
+        });
+    }
+
+    private static Conflict conflict(Catalog.View view, RelativePath path, Entry copy) {
+        RelativePath wanted = wanted(path);
+        Optional<Entry> file = original(view, copy);
+        Optional<HistoryRecord.Signature> by = view.latest(copy).map(HistoryRecord::by);
+        Optional<HistoryRecord.Signature> fileBy = file.flatMap(view::latest).map(HistoryRecord::by);
+        return new Conflict(
+                path.toString(),
+                copy.revision().toString(),
+                by.map(signature -> signature.node().value()).orElse(null),
+                by.map(HistoryRecord.Signature::clockMillis).orElse(0L),
+                FolderHistory.sizeBytes(copy.content()),
+                wanted.toString(),
+                file.map(entry -> entry.revision().toString()).orElse(null),
+                fileBy.map(signature -> signature.node().value()).orElse(null),
+                fileBy.map(HistoryRecord.Signature::clockMillis).orElse(null),
+                file.map(entry -> FolderHistory.sizeBytes(entry.content())).orElse(null));
+    }
+
+    /// The path of the file that the copy conflicts with.
+    private static RelativePath wanted(RelativePath copy) {
+        return copy.parent().child(name(ConflictMark.wanted(copy.name())));
+    }
+
+    private static Name name(String latin) {
+        return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    /// The entry that the copy conflicts with; empty if its path is free.
+    static Optional<Entry> original(Catalog.View view, Entry copy) {
+        return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
+                .filter(entry -> !entry.id().equals(copy.id()));
+    }
+
+    // --- settling ---
+
+    /// @return [WriteResult.Stale] if the copy or the file has changed since the user saw it
+    public WriteResult settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
+        return edits.make(new Settling(settlement), timeout);
+    }
+
+    private static final class Settling implements Edits.Edit {
+        private final Settlement wish;
+        /// The path of the kept content.
+        private RelativePath result = RelativePath.ROOT;
+
+        private Settling(Settlement wish) {
+            this.wish = wish;
+        }
+
+        @Override
+        public Edits.Intent plan(Catalog.View view) {
+            Optional<Entry> found = view.find(wish.copy());
+            if (!found.map(Entry::revision).equals(Optional.of(wish.copyRevision()))) {
+                return new Edits.Intent.Settled(new WriteResult.Stale(wish.copy(), found.map(Entry::revision)));
+            }
+            Entry copy = found.get();
+            RelativePath wanted = wanted(wish.copy());
+            Optional<Entry> file = original(view, copy);
+            if (!file.map(Entry::revision).equals(wish.fileRevision())) {
+                return new Edits.Intent.Settled(new WriteResult.Stale(wanted, file.map(Entry::revision)));
+            }
+            if (!copy.isConflictCopy()) {
+                return Edits.refused(wish.copy() + " is no conflict copy");
+            }
+            if (file.filter(entry -> entry.content().isDirectory()).isPresent() && wish.keep() == Keep.COPY) {
+                return Edits.refused(wanted + " is a directory");
+            }
+            return file.isEmpty() && wish.keep() == Keep.FILE
+                    ? Edits.refused("nothing is at " + wanted + " that could be kept")
+                    : propose(view, copy, wanted, file);
+        }
+
+        private Edits.Intent propose(Catalog.View view, Entry copy, RelativePath wanted, Optional<Entry> file) {
+            EntryPath copyPath = Edits.entryPath(view, wish.copy());
+            EntryPath filePath = Edits.entryPath(view, wanted);
+            List<Change.Expected> expected = new ArrayList<>();
+            expected.add(new Change.Expected(copyPath, Optional.of(copy.id()), copy.revision()));
+            if (!wanted.equals(wish.copy())) {
+                expected.add(new Change.Expected(
+                        filePath, file.map(Entry::id), file.map(Entry::revision).orElse(Revision.NONE)));
+            }
+            List<Change> changes = new ArrayList<>();
+            result = wanted;
+            switch (wish.keep()) {
+                case FILE -> changes.add(new Change.Delete(copy.id(), copy.revision(), copyPath));
+                case COPY -> {
+                    file.ifPresent(old -> changes.add(new Change.Delete(old.id(), old.revision(), filePath)));
+                    changes.add(move(copy, filePath));
+                }
+                case BOTH -> {
+                    result = free(view, wanted, copy);
+                    changes.add(move(copy, Edits.entryPath(view, result)));
+                }
+            }
+            List<RelativePath> paths =
+                    List.of(wish.copy(), wanted, result).stream().distinct().toList();
+            return new Edits.Intent.Propose(paths, new Change.Conditional(expected, changes));
+        }
+
+        private static Change move(Entry copy, EntryPath to) {
+            return new Change.Move(List.of(new Change.Relocation(copy.id(), to)));
+        }
+
+        /// A free name beside the file, with the node that proposed the copy: `notes (web2).txt`.
+        private static RelativePath free(Catalog.View view, RelativePath wanted, Entry copy) {
+            ConflictMark.Parts parts = ConflictMark.parts(wanted.name());
+            String node =
+                    view.latest(copy).map(line -> line.by().node().value()).orElse("copy");
+            for (int count = 1; ; count++) {
+                String mark = " (" + node + (count == 1 ? "" : " " + count) + ")";
+                byte[] stem = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
+                int room = Name.BYTES_MAX - mark.length() - parts.extension().length();
+                String kept = new String(Arrays.copyOf(stem, Math.min(stem.length, room)), StandardCharsets.ISO_8859_1);
+                RelativePath path = wanted.parent().child(name(kept + mark + parts.extension()));
+                if (view.find(path).isEmpty()) {
+                    return path;
+                }
+            }
+        }
+
+        @Override
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(result, Optional.empty(), false);
+        }
+    }
+}

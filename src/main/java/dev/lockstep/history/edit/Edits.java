@@ -1,0 +1,257 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.history.query.ReadPoint;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Transfer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/// Makes changes that no scan has found, for one person. Plans each from the current catalog, proposes it with those
+/// revisions as base, and plans again if another change came first. Any thread; blocks.
+public final class Edits {
+    private static final Duration RETRY = Duration.ofMillis(20);
+    /// Of a new path. Its missing directories are one commit, whose paths grow with the square of their number.
+    private static final int NEW_NAMES_MAX = 256;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final Transfer transfer;
+    private final ContentSearch search;
+    private final ContentStore store;
+    private final FolderReplica replica;
+    private final LocalObstacles local;
+    private final String person;
+
+    public Edits(
+            Catalog catalog,
+            ReadPoint readPoint,
+            Transfer transfer,
+            ContentSearch search,
+            ContentStore store,
+            FolderReplica replica,
+            LocalObstacles local) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.transfer = transfer;
+        this.search = search;
+        this.store = store;
+        this.replica = replica;
+        this.local = local;
+        this.person = "";
+    }
+
+    private Edits(Edits others, String person) {
+        this.catalog = others.catalog;
+        this.readPoint = others.readPoint;
+        this.transfer = others.transfer;
+        this.search = others.search;
+        this.store = others.store;
+        this.replica = others.replica;
+        this.local = others.local;
+        this.person = person;
+    }
+
+    /// @param name by which the journal shows the changes
+    public Edits by(String name) {
+        return new Edits(this, name);
+    }
+
+    public FileWriter files() {
+        return new FileWriter(this, store, InstantSource.system());
+    }
+
+    public PathEdits paths() {
+        return new PathEdits(this, local);
+    }
+
+    Transfer transfer() {
+        return transfer;
+    }
+
+    public ContentStore store() {
+        return store;
+    }
+
+    public Restorer restorer() {
+        return new Restorer(catalog, this);
+    }
+
+    public Conflicts conflicts() {
+        return new Conflicts(catalog, this);
+    }
+
+    public ContentPreparation contents() {
+        return new ContentPreparation(search, this);
+    }
+
+    /// One change, from its plan to its result.
+    interface Edit {
+        /// @param view valid for the call only
+        Intent plan(Catalog.View view);
+
+        /// Brings the content that the plan needs to where the cluster can take it from.
+        default Prepared prepare(long deadline) throws IOException, InterruptedException {
+            return Prepared.nothing();
+        }
+
+        /// @param revision of the first entry that was changed
+        WriteResult done(Revision revision);
+
+        /// @return empty to plan again
+        default Optional<WriteResult> decided(Outcome outcome) {
+            return switch (outcome) {
+                case Outcome.Accepted(EntryId _, Revision revision) -> Optional.of(done(revision));
+                case Outcome.Refused(String reason) -> Optional.of(new WriteResult.Refused(reason));
+                case Outcome.Copied _, Outcome.Overruled _ -> Optional.empty();
+            };
+        }
+    }
+
+    sealed interface Intent {
+        /// @param paths the paths that the change affects
+        record Propose(List<RelativePath> paths, Change change) implements Intent {}
+
+        /// Another change has to come first; then the edit is planned again.
+        record First(RelativePath path, Change change) implements Intent {}
+
+        /// There is nothing to propose.
+        record Settled(WriteResult result) implements Intent {}
+    }
+
+    static Intent refused(String reason) {
+        return new Intent.Settled(new WriteResult.Refused(reason));
+    }
+
+    /// Reads this node's catalog, see [Catalog#walk].
+    <R> R read(Function<Catalog.View, R> reader) {
+        return catalog.walk(reader);
+    }
+
+    /// The proposal that [#make] would send now, or the result if it would send none.
+    Intent planOnly(Edit edit) throws InterruptedException {
+        return readPoint.linearizable().isEmpty()
+                ? new Intent.Settled(new WriteResult.NotInTime(false))
+                : catalog.walk(edit::plan);
+    }
+
+    WriteResult make(Edit edit, Duration timeout) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Polling.Attempt<Optional<WriteResult>, IOException> attempt = () -> switch (planOnly(edit)) {
+            case Intent.Settled(WriteResult settled) -> Optional.of(settled);
+            case Intent.Propose intent -> propose(edit, intent, deadline);
+            case Intent.First(RelativePath path, Change change) ->
+                submit(new Intent.Propose(List.of(path), change), Optional.empty(), Edits::refusal, deadline);
+        };
+        return Polling.every(RETRY).poll(attempt, Optional::isPresent).orElseThrow();
+    }
+
+    /// @return empty to plan again
+    private Optional<WriteResult> propose(Edit edit, Intent.Propose intent, long deadline)
+            throws IOException, InterruptedException {
+        return switch (edit.prepare(deadline)) {
+            case Prepared.Nowhere(String reason) -> Optional.of(new WriteResult.Gone(reason));
+            case Prepared.NotInTime() -> Optional.of(new WriteResult.NotInTime(false));
+            case Prepared.Ready(Optional<Bytes> inline) -> submit(intent, inline, edit::decided, deadline);
+        };
+    }
+
+    private static Optional<WriteResult> refusal(Outcome outcome) {
+        return outcome instanceof Outcome.Refused(String reason)
+                ? Optional.of(new WriteResult.Refused(reason))
+                : Optional.empty();
+    }
+
+    private Optional<WriteResult> submit(
+            Intent.Propose intent,
+            Optional<Bytes> inline,
+            Function<Outcome, Optional<WriteResult>> decided,
+            long deadline)
+            throws IOException, InterruptedException {
+        try {
+            Optional<WriteResult> result = Futures.get(
+                            replica.propose(intent.paths(), intent.change(), inline, person), Polling.left(deadline))
+                    .flatMap(decided);
+            return result.isEmpty() && System.nanoTime() - deadline > 0
+                    ? Optional.of(new WriteResult.Refused(intent.paths().getFirst() + " is being changed all the time"))
+                    : result;
+        } catch (TimeoutException late) {
+            return Optional.of(new WriteResult.NotInTime(true));
+        }
+    }
+
+    /// Waits until a majority of the nodes has the content, including this one.
+    ///
+    /// @param path shown to users with the progress of the transfer
+    /// @return false if that failed; the staged copy is then in history
+    boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
+        try {
+            Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
+            CompletableFuture<Void> leased =
+                    replica.lease(file.digest(), () -> transfer.makeDurable(file, Optional.of(path)));
+            try {
+                Futures.get(leased, Polling.left(deadline));
+            } finally {
+                leased.cancel(false);
+            }
+            return true;
+        } catch (IOException | TimeoutException unheard) {
+            store.stagedToHistory(file.digest());
+            return false;
+        }
+    }
+
+    // --- places ---
+
+    /// Why no entry can be created at a path that has none.
+    Optional<String> obstacle(Catalog.View view, RelativePath path, boolean isDirectory) {
+        int bytes = path.toBytes().size();
+        if (bytes > Limits.PATH_BYTES_MAX) {
+            return Optional.of("a new path has at most " + Limits.PATH_BYTES_MAX + " bytes, not " + bytes
+                    + ": choose a shorter one");
+        }
+        List<Entry> above = view.along(path);
+        if (path.depth() > NEW_NAMES_MAX && above.size() < path.depth() - 1) {
+            return Optional.of("missing directories are made only for a path of up to " + NEW_NAMES_MAX + " names, not "
+                    + path.depth() + ": choose a shorter one");
+        }
+        return above.isEmpty() || above.getLast().content().isDirectory()
+                ? local.toCreating(path, isDirectory)
+                : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is no directory");
+    }
+
+    static EntryPath entryPath(Catalog.View view, RelativePath path) {
+        List<EntryPath.Ancestor> steps = new ArrayList<>();
+        EntryId parent = EntryId.ROOT;
+        boolean isKnown = true;
+        for (Name name : path.parent().names()) {
+            Entry entry = isKnown ? view.child(parent, name) : null;
+            isKnown = entry != null;
+            parent = entry == null ? EntryId.ROOT : entry.id();
+            steps.add(new EntryPath.Ancestor(parent, name));
+        }
+        return new EntryPath(steps, path.name());
+    }
+}

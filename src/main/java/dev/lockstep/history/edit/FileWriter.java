@@ -1,0 +1,206 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.ContentStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Writes and deletes files on request. The log decides whether the expected revision is still the current one,
+/// so only one of several concurrent writers succeeds. Any thread; blocks.
+public final class FileWriter {
+    /// Additional time for each mebibyte that a majority must receive.
+    private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
+
+    private final Edits edits;
+    private final ContentStore store;
+    private final InstantSource clock;
+
+    FileWriter(Edits edits, ContentStore store, InstantSource clock) {
+        this.edits = edits;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /// Whether the current revision may be replaced; it is empty if there is no file.
+    @FunctionalInterface
+    public interface Condition extends Predicate<Optional<Revision>> {
+        /// Called after a refusal.
+        ///
+        /// @return whether the answer may be another one now, so that the write is planned again
+        default boolean renew() throws IOException, InterruptedException {
+            return false;
+        }
+    }
+
+    /// Writes all bytes of a body as the new content of a file. Creates missing directories.
+    ///
+    /// @param timeout for the decision; large contents get additional time
+    /// @throws IOException if the stream breaks off
+    public WriteResult put(
+            RelativePath path, Uploads.Body body, Condition expected, NewAttributes fresh, Duration timeout)
+            throws IOException, InterruptedException {
+        if (!body.isSmall()
+                && edits.planOnly(new Saving(path, expected, fresh, null))
+                        instanceof Edits.Intent.Settled(WriteResult refused)
+                && !(refused instanceof WriteResult.Stale && expected.renew())) {
+            body.cancel();
+            return refused;
+        }
+        Uploads.Received received = body.receive();
+        if (received == null) {
+            return new WriteResult.NoRoom();
+        }
+        WriteResult result;
+        do {
+            result = edits.make(
+                    new Saving(path, expected, fresh, received),
+                    forContent(timeout, received.file().sizeBytes()));
+        } while (result instanceof WriteResult.Stale && expected.renew());
+
+        if (received.inline().isEmpty() && !(result instanceof WriteResult.Done)) {
+            store.settle(received.file().digest());
+        }
+        return result;
+    }
+
+    static Duration forContent(Duration timeout, long sizeBytes) {
+        return timeout.plus(TIME_PER_MEBIBYTE.multipliedBy(sizeBytes >> 20));
+    }
+
+    /// Deletes a file or symlink.
+    ///
+    /// @param expected whether the current revision may be deleted
+    public WriteResult delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
+            throws IOException, InterruptedException {
+        return edits.make(new Removal(path, expected), timeout);
+    }
+
+    private abstract static class FileEdit implements Edits.Edit {
+        final RelativePath path;
+        private final Predicate<Optional<Revision>> expected;
+        boolean isNew;
+
+        private FileEdit(RelativePath path, Predicate<Optional<Revision>> expected) {
+            this.path = path;
+            this.expected = expected;
+        }
+
+        @Override
+        public final Edits.Intent plan(Catalog.View view) {
+            Optional<Entry> live = view.find(path);
+            isNew = live.isEmpty();
+            if (path.isRoot()
+                    || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
+                return not(new WriteResult.Refused((path.isRoot() ? "/" : path) + " is a directory"));
+            }
+            if (!expected.test(live.map(Entry::revision))) {
+                return not(new WriteResult.Stale(path, live.map(Entry::revision)));
+            }
+            return plan(view, Edits.entryPath(view, path), live);
+        }
+
+        abstract Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live);
+
+        static Edits.Intent not(WriteResult why) {
+            return new Edits.Intent.Settled(why);
+        }
+
+        /// Proposes the change on condition that the path is as planned.
+        Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
+            Change.Expected asPlanned = new Change.Expected(
+                    entryPath, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
+            return new Edits.Intent.Propose(List.of(path), new Change.Conditional(List.of(asPlanned), List.of(change)));
+        }
+    }
+
+    private final class Saving extends FileEdit {
+        private final NewAttributes fresh;
+        private final Uploads.@Nullable Received received;
+
+        private Saving(
+                RelativePath path,
+                Predicate<Optional<Revision>> expected,
+                NewAttributes fresh,
+                Uploads.@Nullable Received received) {
+            super(path, expected);
+            this.fresh = fresh;
+            this.received = received;
+        }
+
+        @Override
+        Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
+            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
+            if (obstacle.isPresent()) {
+                return Edits.refused(obstacle.get());
+            }
+            Optional<Edits.Intent> above = fresh.missingAbove(entryPath);
+            if (above.isPresent()) {
+                return above.get();
+            }
+            Content.File content = received == null ? new Content.File(Digest.of(Bytes.EMPTY), 0) : received.file();
+            long mtimeNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
+            Attributes before = live.filter(entry -> entry.content() instanceof Content.File)
+                    .map(Entry::attributes)
+                    .orElse(fresh.file());
+            Attributes attributes = new Attributes(before.mode(), mtimeNanos, before.owner(), before.group());
+            return propose(
+                    entryPath,
+                    live,
+                    new Change.Put(
+                            entryPath,
+                            live.map(Entry::id),
+                            live.map(Entry::revision).orElse(Revision.NONE),
+                            content,
+                            attributes));
+        }
+
+        @Override
+        public Prepared prepare(long deadline) throws IOException, InterruptedException {
+            if (received == null || received.inline().isPresent()) {
+                return new Prepared.Ready(received == null ? Optional.empty() : received.inline());
+            }
+            return edits.replicate(received.file(), path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
+        }
+
+        @Override
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(path, Optional.of(revision), isNew);
+        }
+    }
+
+    private static final class Removal extends FileEdit {
+        private Removal(RelativePath path, Predicate<Optional<Revision>> expected) {
+            super(path, expected);
+        }
+
+        @Override
+        Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
+            return live.isEmpty()
+                    ? not(new WriteResult.Missing("nothing is at " + path))
+                    : propose(
+                            entryPath,
+                            live,
+                            new Change.Delete(live.get().id(), live.get().revision(), entryPath));
+        }
+
+        @Override
+        public WriteResult done(Revision revision) {
+            return new WriteResult.Done(path, Optional.empty(), false);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Restores old revisions: proposes each as a new revision, based on the current one. Any thread; blocks.
+public final class Restorer {
+    private final Catalog catalog;
+    private final Edits edits;
+
+    Restorer(Catalog catalog, Edits edits) {
+        this.catalog = catalog;
+        this.edits = edits;
+    }
+
+    /// Chooses the attributes of a restored file or symlink.
+    public interface Permissions {
+        /// @param live the entry that is replaced
+        Attributes of(HistoryRecord.State old, Optional<Entry> live);
+
+        /// For missing directories.
+        NewAttributes fresh();
+    }
+
+    /// @param revision empty for the last revision of a deleted path, or the one before the current revision
+    /// @param expected whether the current revision is the one that the user saw; it is empty if there is no file
+    public WriteResult restore(
+            RelativePath path,
+            Optional<Revision> revision,
+            FileWriter.Condition expected,
+            Permissions permissions,
+            Duration timeout)
+            throws IOException, InterruptedException {
+        WriteResult result;
+        do {
+            result = edits.make(new Restoration(path, revision, expected, permissions), timeout);
+        } while (result instanceof WriteResult.Stale && expected.renew());
+        return result;
+    }
+
+    private final class Restoration implements Edits.Edit {
+        private final RelativePath path;
+        private final Optional<Revision> revision;
+        private final Predicate<Optional<Revision>> expected;
+        private final Permissions permissions;
+        private HistoryRecord.@Nullable State chosen;
+        /// Whether the path has this content already, so that only attributes are restored.
+        private boolean isThere;
+        private @Nullable Content preparedContent;
+        private Prepared prepared = Prepared.nothing();
+
+        private Restoration(
+                RelativePath path,
+                Optional<Revision> revision,
+                Predicate<Optional<Revision>> expected,
+                Permissions permissions) {
+            this.path = path;
+            this.revision = revision;
+            this.expected = expected;
+            this.permissions = permissions;
+        }
+
+        @Override
+        public Edits.Intent plan(Catalog.View view) {
+            Optional<Entry> live = view.find(path);
+            if (path.isRoot()
+                    || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
+                return not(new WriteResult.Refused("a directory is at " + (path.isRoot() ? "/" : path)));
+            }
+            if (!expected.test(live.map(Entry::revision))) {
+                return not(new WriteResult.Stale(path, live.map(Entry::revision)));
+            }
+            Optional<HistoryRecord.State> state = revision.map(asked -> view.history(path, asked))
+                    .orElseGet(() -> view.versions(path).previous())
+                    .flatMap(HistoryRecord::state);
+            if (state.isEmpty()) {
+                return not(new WriteResult.Missing(unknown(path, live, revision)));
+            }
+            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
+            if (obstacle.isPresent()) {
+                return Edits.refused(obstacle.get());
+            }
+            EntryPath entryPath = Edits.entryPath(view, path);
+            Optional<Edits.Intent> above = permissions.fresh().missingAbove(entryPath);
+            if (above.isPresent()) {
+                return above.get();
+            }
+            Change.Put put = new Change.Put(
+                    entryPath,
+                    live.map(Entry::id),
+                    live.map(Entry::revision).orElse(Revision.NONE),
+                    state.get().content(),
+                    permissions.of(state.get(), live));
+            chosen = state.get();
+            isThere = live.map(Entry::content).equals(Optional.of(put.content()));
+            return new Edits.Intent.Propose(List.of(path), put);
+        }
+
+        private static Edits.Intent not(WriteResult why) {
+            return new Edits.Intent.Settled(why);
+        }
+
+        private HistoryRecord.State planned() {
+            if (chosen == null) {
+                throw new IllegalStateException("not planned yet");
+            }
+            return chosen;
+        }
+
+        @Override
+        public Prepared prepare(long deadline) throws IOException, InterruptedException {
+            if (isThere || !(planned().content() instanceof Content.File file)) {
+                return Prepared.nothing();
+            }
+            if (!file.equals(preparedContent)) {
+                prepared = edits.contents().prepare(file, path, deadline);
+                preparedContent = file;
+            }
+            return prepared;
+        }
+
+        @Override
+        public WriteResult done(Revision now) {
+            return new WriteResult.Restored(path, now, planned().contentRevision());
+        }
+
+        @Override
+        public Optional<WriteResult> decided(Outcome outcome) {
+            return switch (outcome) {
+                case Outcome.Copied(EntryId copy, Revision _) ->
+                    Optional.of(new WriteResult.Refused(
+                            path + " was changed at the same moment and keeps that; the old revision is at "
+                                    + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
+                case Outcome.Overruled(String reason) -> Optional.of(new WriteResult.Refused("overruled: " + reason));
+                case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
+            };
+        }
+    }
+
+    private static String unknown(RelativePath path, Optional<Entry> live, Optional<Revision> revision) {
+        if (revision.isPresent()) {
+            return "no revision " + revision.get() + " of " + path + " is known";
+        }
+        return live.isPresent() ? "there is no older revision of " + path : "nothing is known of " + path;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import java.util.Optional;
+
+/// The result of changing a file on request.
+public sealed interface WriteResult {
+    /// @param revision the file's new revision; empty if it was deleted
+    /// @param isNew whether the path did not exist before
+    record Done(RelativePath path, Optional<Revision> revision, boolean isNew) implements WriteResult {}
+
+    /// @param revision the path's new revision
+    /// @param from the restored revision
+    record Restored(RelativePath path, Revision revision, Revision from) implements WriteResult {}
+
+    /// The path does not have the expected revision; nothing was changed.
+    ///
+    /// @param current empty if there is no file
+    record Stale(RelativePath path, Optional<Revision> current) implements WriteResult {}
+
+    record Missing(String reason) implements WriteResult {}
+
+    /// No reachable node has the content.
+    record Gone(String reason) implements WriteResult {}
+
+    /// The path was not changed.
+    record Refused(String reason) implements WriteResult {}
+
+    /// This node's disk is full.
+    record NoRoom() implements WriteResult {}
+
+    /// The cluster did not decide in time.
+    ///
+    /// @param mayHappen whether the change was proposed and may still take effect
+    record NotInTime(boolean mayHappen) implements WriteResult {}
+}

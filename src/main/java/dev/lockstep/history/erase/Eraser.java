@@ -1,0 +1,163 @@
+package dev.lockstep.history.erase;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.Erasure;
+import dev.lockstep.cluster.catalog.records.ErasureProgress;
+import dev.lockstep.cluster.catalog.records.ErasureTarget;
+import dev.lockstep.cluster.catalog.records.HistoryCommand;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.members.Members;
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.history.query.ReadPoint;
+import dev.lockstep.history.query.ReadResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Plans and orders erasures. Any thread; blocks.
+public final class Eraser {
+    /// How long an order waits for a majority, and for the records of an earlier erasure.
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Duration RETRY = Duration.ofMillis(200);
+
+    private final NodeId self;
+    private final Catalog catalog;
+    private final Consensus consensus;
+    private final Members members;
+    private final Workspace workspace;
+    private final ReadPoint readPoint;
+
+    public Eraser(NodeId self, Catalog catalog, Consensus consensus, Members members, Workspace workspace) {
+        this.self = self;
+        this.catalog = catalog;
+        this.consensus = consensus;
+        this.members = members;
+        this.workspace = workspace;
+        this.readPoint = new ReadPoint(consensus, catalog);
+    }
+
+    /// @param untilIndex only versions that were superseded up to this log index; it may be in the future
+    public ReadResult<ErasurePlan> plan(RelativePath path, long untilIndex) throws InterruptedException {
+        if (readPoint.linearizable().isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view -> plan(view, path, untilIndex, scope));
+        }
+    }
+
+    static ReadResult<ErasurePlan> plan(Catalog.View view, RelativePath path, long untilIndex, Workspace.Scope scope) {
+        ErasureTarget target = new ErasureTarget(path, view.appliedIndex(), Math.min(untilIndex, view.appliedIndex()));
+        ErasureSelection selection = ErasureSelection.of(view, target, scope);
+        // Repeating an erasure is not an error.
+        boolean isKnown = path.isRoot()
+                || view.find(path).isPresent()
+                || selection.hasHistory()
+                || view.erasures().values().stream()
+                        .anyMatch(earlier -> earlier.pathDigests().contains(Erasure.digest(path)));
+        return isKnown
+                ? new ReadResult.Found<>(view.appliedIndex(), new ErasurePlanner(view, selection, scope).plan(target))
+                : new ReadResult.Missing<>(
+                        "no file is known to have been at " + path + "; lockstep search finds deleted files");
+    }
+
+    /// The last log index up to which all versions were superseded before a time. For times before the journal.
+    public long supersededBefore(Instant time) {
+        return catalog.walk(view -> {
+            Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
+            while (records.hasNext()) {
+                HistoryRecord.Superseded end = records.next().superseded().orElseThrow();
+                if (end.clockMillis() >= time.toEpochMilli()) {
+                    return Math.min(end.by().logIndex() - 1, view.oldestMoment());
+                }
+            }
+            return view.oldestMoment();
+        });
+    }
+
+    /// Writes the order into the log. The members carry it out by themselves.
+    ///
+    /// @param person who has asked for it, for the journal
+    /// @return the log index of the order
+    public ReadResult<Long> order(ErasureTarget target, String person) throws InterruptedException {
+        if (readPoint.linearizable().isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        if (target.plannedIndex() > catalog.appliedIndex()) {
+            return new ReadResult.Missing<>("the log has not reached index " + target.plannedIndex() + " yet");
+        }
+        List<NodeId> older = members.unableToRead(CommandCodec.HISTORY_COMMANDS);
+        if (!older.isEmpty()) {
+            return new ReadResult.Unfit<>("the version of Lockstep on "
+                    + older.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                    + " cannot erase; upgrade it first");
+        }
+        HistoryRecord.Signature by = new HistoryRecord.Signature(self, System.currentTimeMillis());
+        Erasure erasure = catalog.walk(view -> record(view, target, by, person));
+        Optional<Long> ordered =
+                Polling.every(RETRY).atMost(PATIENCE).poll(() -> attempt(target, erasure), Optional::isPresent);
+        if (ordered.isPresent()) {
+            return new ReadResult.Found<>(ordered.get(), ordered.get());
+        }
+        return catalog.read(Catalog.View::erasureProgress).target().isPresent()
+                ? new ReadResult.Unfit<>(
+                        "another erasure is still running; try again when lockstep status no longer lists it")
+                : new ReadResult.NoQuorum<>();
+    }
+
+    /// The record of an order. A copy of an undone file is made before its line, so it is older than the last erased
+    /// record.
+    public static Erasure record(Catalog.View view, ErasureTarget target, HistoryRecord.Signature by, String person) {
+        long untilMillis = target.untilIndex() == target.plannedIndex() ? Long.MAX_VALUE : 0;
+        Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
+        while (untilMillis < Long.MAX_VALUE && records.hasNext()) {
+            HistoryRecord.Superseded end = records.next().superseded().orElseThrow();
+            if (end.by().logIndex() > target.untilIndex()) {
+                break;
+            }
+            untilMillis = Math.max(untilMillis, end.clockMillis());
+        }
+        return new Erasure(by, person, List.of(Erasure.digest(target.path())), untilMillis);
+    }
+
+    /// The answer to a proposal may be lost, so the catalog decides whether it has succeeded.
+    private Optional<Long> attempt(ErasureTarget target, Erasure erasure) throws InterruptedException {
+        ErasureProgress before = catalog.read(Catalog.View::erasureProgress);
+        if (find(erasure).isEmpty() && before.target().isEmpty()) {
+            var _ = Futures.tryAwait(
+                    consensus.propose(new HistoryCommand.OrderErasure(before.orderIndex(), target, erasure).encode()),
+                    PATIENCE);
+        }
+        return find(erasure);
+    }
+
+    private Optional<Long> find(Erasure erasure) {
+        return catalog.walk(Catalog.View::erasures).entrySet().stream()
+                .filter(one -> one.getValue().by().equals(erasure.by())
+                        && one.getValue().pathDigests().containsAll(erasure.pathDigests()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /// The members that have not finished every erasure.
+    public List<NodeId> unfinished() {
+        ErasureProgress progress = catalog.read(Catalog.View::erasureProgress);
+        return members.all().stream()
+                .filter(member -> !progress.isFinishedOn(member))
+                .map(Member::node)
+                .sorted()
+                .toList();
+    }
+}

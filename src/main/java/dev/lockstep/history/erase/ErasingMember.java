@@ -1,0 +1,25 @@
+package dev.lockstep.history.erase;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.replica.core.FolderStores;
+import dev.lockstep.replication.transfer.ContentSearch;
+import java.util.function.LongSupplier;
+
+/// The parts of a node that an erasure works with.
+///
+/// @param stores with the real catalog, also on a witness
+/// @param clock  monotonic, nanoseconds
+public record ErasingMember(
+        Member self,
+        FolderStores stores,
+        FolderReplica replica,
+        Consensus consensus,
+        ContentSearch search,
+        LongSupplier clock) {
+    Catalog catalog() {
+        return stores.catalog();
+    }
+}

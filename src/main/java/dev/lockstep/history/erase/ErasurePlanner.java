@@ -1,0 +1,129 @@
+package dev.lockstep.history.erase;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Checksum;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.ErasureTarget;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.index.Codec;
+import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.disk.index.Workspace;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// Counts the versions of an [ErasureSelection], and finds the other paths that have their contents. For one thread.
+final class ErasurePlanner {
+
+    private static final int SHARED_MAX = 100;
+
+    private final Catalog.View view;
+    private final ErasureSelection selection;
+    /// Checksums of paths: a file that is saved by rename has several entries.
+    private final SpillingSet<Long> files;
+
+    /// Checksums of entry and content: most versions have both a record and a line.
+    private final SpillingSet<Long> versions;
+
+    private final SpillingSet<Long> contents;
+    private final SortedSet<String> some = new TreeSet<>();
+    private final SortedSet<String> shared = new TreeSet<>();
+    private long bytes;
+    private long current;
+
+    @FunctionalInterface
+    private interface VersionVisitor {
+        void visit(EntryId entry, Content content, Supplier<String> path);
+    }
+
+    ErasurePlanner(Catalog.View view, ErasureSelection selection, Workspace.Scope scope) {
+        this.view = view;
+        this.selection = selection;
+        this.files = scope.set(Codec.NUMBER);
+        this.versions = scope.set(Codec.NUMBER);
+        this.contents = scope.set(Codec.NUMBER);
+    }
+
+    ErasurePlan plan(ErasureTarget target) {
+        forEachOldVersion(true, this::count);
+        view.forEachEntry(entry -> {
+            current += !entry.content().isDirectory() && selection.isAtPath(entry) ? 1 : 0;
+            noteIfShared(entry.content(), () -> path(entry.id(), Optional.empty()));
+        });
+        forEachOldVersion(false, (_, content, path) -> noteIfShared(content, path));
+        return new ErasurePlan(
+                target.plannedIndex(),
+                target.untilIndex(),
+                files.size(),
+                versions.size(),
+                bytes,
+                List.copyOf(some),
+                current,
+                shared.stream().limit(SHARED_MAX).toList(),
+                shared.size() > SHARED_MAX);
+    }
+
+    /// The journal may name versions whose records are gone, and the other way round.
+    private void forEachOldVersion(boolean isErased, VersionVisitor visitor) {
+        view.forEachHistory(records -> {
+            for (HistoryRecord record : records) {
+                if (record.state().isPresent()
+                        && selection.covers(
+                                        record.entry(),
+                                        record.superseded().orElseThrow().by().logIndex())
+                                == isErased) {
+                    visitor.visit(
+                            record.entry(),
+                            record.state().get().content(),
+                            () -> path(record.entry(), records.getLast().path()));
+                }
+            }
+        });
+        view.scanJournal(0, (_, line) -> {
+            line.before()
+                    .filter(old ->
+                            !old.content().isDirectory() && selection.covers(old.id(), line.logIndex()) == isErased)
+                    .ifPresent(old ->
+                            visitor.visit(old.id(), old.content(), () -> path(old.id(), Optional.of(line.path()))));
+            return true;
+        });
+    }
+
+    private void count(EntryId entry, Content content, Supplier<String> path) {
+        Entry live = view.entry(entry);
+        boolean isCurrent = live != null && live.content().equals(content) && selection.isAtPath(live);
+        if (isCurrent
+                || !versions.add(new Checksum().add(entry.value()).add(content).value())) {
+            return;
+        }
+        String name = path.get();
+        if (files.add(new Checksum().add(Bytes.utf8(name)).value()) && some.size() < ErasurePlan.SOME_MAX) {
+            some.add(name);
+        }
+        if (content instanceof Content.File file && file.sizeBytes() > 0) {
+            bytes += file.sizeBytes();
+            contents.add(file.digest().shortKey());
+        }
+    }
+
+    private void noteIfShared(Content content, Supplier<String> path) {
+        if (shared.size() <= SHARED_MAX
+                && content instanceof Content.File file
+                && contents.contains(file.digest().shortKey())) {
+            shared.add(path.get());
+        }
+    }
+
+    private String path(EntryId entry, Optional<RelativePath> last) {
+        return Optional.ofNullable(view.path(entry))
+                .or(() -> last)
+                .orElse(RelativePath.ROOT)
+                .toString();
+    }
+}

@@ -1,0 +1,194 @@
+package dev.lockstep.history.erase;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.ErasureTarget;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.disk.index.Codec;
+import dev.lockstep.disk.index.SpillingMap;
+import dev.lockstep.disk.index.Workspace;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the records that an [ErasureTarget] covers. For each entry the result is one log index: its versions that were
+/// superseded up to there are erased, and so are its lines of the journal up to there.
+///
+/// - A file that is at the path, or was deleted there, loses all its old versions, also those under former names.
+/// - A file that was moved away loses the versions until the move. The version that it took along belongs to its new
+///   path, unless the file was only an editor's backup.
+/// - A deleted directory loses its lines.
+///
+/// Commits after the plan do not change the result. For one thread.
+final class ErasureSelection {
+    /// A file that is deleted so soon after its move was the backup of a save.
+    private static final long BACKUP_MILLIS = 60_000;
+
+    /// The cache of paths is emptied at this size.
+    private static final int DIRECTORIES_MAX = 4096;
+
+    private static final Codec<CatalogName> CATALOG_NAME = new Codec<>(
+            (out, name) -> Codec.NAME.writer().accept(out.putLong(name.parent().value()), name.name()),
+            in -> new CatalogName(new EntryId(in.getLong()), Codec.NAME.reader().apply(in)));
+
+    private final Catalog.View view;
+    private final Catalog.View planned;
+    private final ErasureTarget target;
+    private final SpillingMap<EntryId, CatalogName> deletedDirectories;
+    private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
+
+    /// Up to which log index each entry belongs to the path.
+    private final SpillingMap<EntryId, Long> belongsUntil;
+
+    private final SpillingMap<EntryId, Long> erasedUntil;
+
+    private ErasureSelection(Catalog.View view, ErasureTarget target, Workspace.Scope scope) {
+        this.view = view;
+        this.planned = view.before(Math.max(target.plannedIndex(), view.oldestMoment()), null, scope)
+                .view();
+        this.target = target;
+        this.deletedDirectories = scope.map(Codec.ENTRY, CATALOG_NAME);
+        this.belongsUntil = scope.map(Codec.ENTRY, Codec.NUMBER);
+        this.erasedUntil = scope.map(Codec.ENTRY, Codec.NUMBER);
+    }
+
+    /// Reads the whole history and journal.
+    static ErasureSelection of(Catalog.View view, ErasureTarget target, Workspace.Scope scope) {
+        ErasureSelection selection = new ErasureSelection(view, target, scope);
+        selection.forEachPlannedLine(selection::noteDeletedDirectory);
+        selection.forEachPlannedLine(selection::noteIfAtPath);
+        view.forEachHistory(selection::select);
+        selection.forEachPlannedLine(selection::select);
+        return selection;
+    }
+
+    /// The result. Valid as long as the scope.
+    SpillingMap<EntryId, Long> erasedUntil() {
+        return erasedUntil;
+    }
+
+    /// Whether the entry's line of that commit is erased, and the record that the commit has superseded.
+    boolean covers(EntryId entry, long logIndex) {
+        return logIndex <= Objects.requireNonNullElse(erasedUntil.get(entry), -1L);
+    }
+
+    /// Whether the path has any old versions, whatever their age.
+    boolean hasHistory() {
+        return !belongsUntil.isEmpty();
+    }
+
+    private void forEachPlannedLine(Consumer<JournalLine> action) {
+        view.scanJournal(0, (_, line) -> {
+            boolean isPlanned = line.logIndex() <= target.plannedIndex();
+            if (isPlanned && endsVersion(line)) {
+                action.accept(line);
+            }
+            return isPlanned;
+        });
+    }
+
+    private static boolean endsVersion(JournalLine line) {
+        return line.entry().content().isDirectory()
+                ? line.after().isEmpty()
+                : line.before().isPresent() && line.what() != JournalLine.What.ATTRIBUTES;
+    }
+
+    private void noteDeletedDirectory(JournalLine line) {
+        if (line.entry().content().isDirectory()) {
+            deletedDirectories.put(
+                    line.entry().id(),
+                    new CatalogName(line.entry().parent(), line.entry().name()));
+        }
+    }
+
+    /// The line has the path of its time. A directory above it may have been renamed since.
+    private void noteIfAtPath(JournalLine line) {
+        Entry before = line.before().orElseThrow();
+        boolean hasParent = !before.parent().equals(EntryId.ROOT);
+        if (isAtPath(line.from().orElse(line.path()))
+                || (hasParent && isAtPath(before))
+                || isAtPath(planned.entry(before.id()))) {
+            belongsUntil.put(before.id(), line.logIndex());
+        }
+    }
+
+    private void select(JournalLine line) {
+        select(line.entry().id(), line.logIndex());
+    }
+
+    /// @param superseded the records of one entry
+    private void select(List<HistoryRecord> superseded) {
+        EntryId id = superseded.getFirst().entry();
+        if (isAtPath(planned.entry(id))) {
+            belongsUntil.put(id, target.plannedIndex());
+        }
+        List<HistoryRecord> all = new ArrayList<>(superseded);
+        Optional.ofNullable(view.entry(id)).flatMap(view::latest).ifPresent(all::add);
+        all.removeIf(record -> record.revision().logIndex() > target.plannedIndex());
+        for (HistoryRecord record : all) {
+            if (record.path().filter(this::isAtPath).isPresent()) {
+                HistoryRecord last = isBackup(record, all.getLast()) ? all.getLast() : record;
+                belongsUntil.merge(id, last.revision().logIndex(), Math::max);
+            }
+        }
+        superseded.forEach(
+                record -> select(id, record.superseded().orElseThrow().by().logIndex()));
+    }
+
+    private static boolean isBackup(HistoryRecord move, HistoryRecord last) {
+        return last.isDeletion()
+                && move.superseded().map(HistoryRecord.Superseded::by).equals(Optional.of(last.revision()))
+                && move.by().node().equals(last.by().node())
+                && Math.abs(last.by().clockMillis() - move.by().clockMillis()) <= BACKUP_MILLIS;
+    }
+
+    private void select(EntryId id, long supersededIndex) {
+        if (supersededIndex <= Math.min(target.untilIndex(), Objects.requireNonNullElse(belongsUntil.get(id), -1L))) {
+            erasedUntil.merge(id, supersededIndex, Math::max);
+        }
+    }
+
+    /// Whether the entry's name and directory were at or below the path when the erasure was planned.
+    boolean isAtPath(@Nullable Entry entry) {
+        if (entry == null) {
+            return false;
+        }
+        if (directories.size() >= DIRECTORIES_MAX) {
+            directories.clear();
+        }
+        return directories
+                .computeIfAbsent(entry.parent(), this::directory)
+                .filter(parent -> isAtPath(parent.child(entry.name())))
+                .isPresent();
+    }
+
+    private boolean isAtPath(RelativePath path) {
+        return path.startsWith(target.path());
+    }
+
+    /// A deleted directory has its last name below the present path of its parent.
+    private Optional<RelativePath> directory(EntryId id) {
+        Deque<Name> names = new ArrayDeque<>();
+        EntryId above = id;
+        for (CatalogName last = deletedDirectories.get(id); last != null; last = deletedDirectories.get(above)) {
+            names.addFirst(last.name());
+            above = last.parent();
+        }
+        return Optional.ofNullable(planned.path(above))
+                .map(top -> new RelativePath(
+                        Stream.concat(top.names().stream(), names.stream()).toList()));
+    }
+}

@@ -1,0 +1,54 @@
+package dev.lockstep.history.query;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.cluster.catalog.Catalog;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the files below the directories of one listing, until it has read [#COUNTED_MAX] entries. One thread.
+final class DirectoryTotals {
+    static final int COUNTED_MAX = 20_000;
+
+    private final Catalog.View view;
+    private int left = COUNTED_MAX;
+
+    DirectoryTotals(Catalog.View view) {
+        this.view = view;
+    }
+
+    /// @param files the number of files and symlinks, at any depth
+    /// @param bytes the sum of their sizes
+    /// @param latest the file that was changed last; empty if there is none
+    record Total(long files, long bytes, Optional<Entry> latest) {}
+
+    /// @return null if there are too many entries to count
+    @Nullable
+    Total below(EntryId directory) {
+        long files = 0;
+        long bytes = 0;
+        Entry latest = null;
+        Deque<EntryId> open = new ArrayDeque<>(List.of(directory));
+        while (!open.isEmpty()) {
+            List<Entry> children = view.children(open.removeLast(), left + 1);
+            left -= Math.min(left, children.size());
+            if (left == 0) {
+                return null;
+            }
+            for (Entry child : children) {
+                if (child.content() instanceof Content.Directory) {
+                    open.addLast(child.id());
+                    continue;
+                }
+                files++;
+                bytes += FolderHistory.sizeBytes(child.content());
+                latest = latest == null || child.changed().compareTo(latest.changed()) > 0 ? child : latest;
+            }
+        }
+        return new Total(files, bytes, Optional.ofNullable(latest));
+    }
+}

@@ -1,0 +1,25 @@
+package dev.lockstep.history.query;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.Workspace;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Reports the size of current files and of old versions for each entry of a directory. Any thread; blocks.
+///
+/// @param kept selects the contents that have not been pruned
+public record DiskUsage(
+        Catalog catalog, ReadPoint readPoint, Function<List<Digest>, Set<Digest>> kept, Workspace workspace) {
+    /// @param limit the number of entries
+    public ReadResult<UsageReport> of(RelativePath path, int limit, boolean isLocal) throws InterruptedException {
+        if (readPoint.index(isLocal).isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view -> new UsageCount(view, path, kept, scope).report(limit));
+        }
+    }
+}

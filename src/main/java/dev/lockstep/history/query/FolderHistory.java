@@ -1,0 +1,416 @@
+package dev.lockstep.history.query;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.NameHistory;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.cluster.catalog.records.Provenance;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the current and old revisions of paths, and their contents. Any thread; may block.
+public final class FolderHistory {
+    /// The most revisions in one answer.
+    public static final int LINES_MAX = NameHistory.RECORDS_MAX;
+    /// The most entries in one answer.
+    public static final int ENTRIES_MAX = 10_000;
+
+    /// Each takes a few megabytes of the heap. Further requests for earlier moments wait.
+    private static final int PAST_TREES_MAX = 3;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final ContentSearch search;
+    private final Workspace workspace;
+    private final Semaphore pastTrees = new Semaphore(PAST_TREES_MAX, true);
+
+    public FolderHistory(Catalog catalog, ReadPoint readPoint, ContentSearch search, Workspace workspace) {
+        this.workspace = workspace;
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.search = search;
+    }
+
+    // --- log ---
+
+    /// The revisions of a path, newest first.
+    ///
+    /// @param isLocal whether to read this node's catalog without asking the others for the commit index
+    /// @param limit up to [#LINES_MAX]
+    /// @param isShown whether the old path of a file that was moved at a log index may be part of the result
+    public ReadResult<PathHistory> log(
+            RelativePath path, boolean isLocal, int limit, BiPredicate<RelativePath, Long> isShown)
+            throws IOException, InterruptedException {
+        OptionalLong index = readPoint.index(isLocal);
+        if (index.isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        record Read(long index, List<HistoryRecord> lines, Optional<Entry> live) {}
+        Read read = catalog.walk(view -> new Read(
+                view.appliedIndex(),
+                view.versions(path).records().stream().limit(limit).toList(),
+                view.find(path)));
+        if (read.lines().isEmpty()) {
+            return missing(path, read.live());
+        }
+        Set<NodeId> undoers = undoers(read.lines().stream());
+        Holders holders = search.including(undoers).holders(digests(read.lines()));
+        Holders amongVoters = search.withoutSilentReaders(holders);
+        String current = read.live()
+                .filter(entry -> !entry.content().isDirectory())
+                .map(entry -> entry.revision().toString())
+                .orElse(null);
+        return new ReadResult.Found<>(
+                read.index(),
+                new PathHistory(
+                        path.toString(),
+                        read.index(),
+                        current,
+                        read.lines().stream()
+                                .map(line -> line(line, read.live(), isUndone(line) ? holders : amongVoters, isShown))
+                                .toList(),
+                        names(holders.unreached())));
+    }
+
+    private static boolean isUndone(HistoryRecord line) {
+        return line.what() == HistoryRecord.What.UNDONE;
+    }
+
+    /// The nodes that have undone these versions, and may be the only ones with their bytes.
+    public static Set<NodeId> undoers(Stream<HistoryRecord> lines) {
+        return lines.filter(FolderHistory::isUndone)
+                .map(line -> line.by().node())
+                .collect(Collectors.toSet());
+    }
+
+    private static <T> ReadResult<T> missing(RelativePath path, Optional<Entry> live) {
+        boolean isDirectory = path.isRoot()
+                || live.filter(entry -> entry.content().isDirectory()).isPresent();
+        return isDirectory
+                ? new ReadResult.Unfit<>("a directory has no revisions of its own: " + (path.isRoot() ? "/" : path))
+                : new ReadResult.Missing<>("nothing is known of " + path);
+    }
+
+    private static List<Digest> digests(List<HistoryRecord> lines) {
+        List<Digest> digests = new ArrayList<>();
+        for (HistoryRecord line : lines) {
+            if (line.state().isPresent() && line.state().get().content() instanceof Content.File file) {
+                digests.add(file.digest());
+            }
+        }
+        return digests;
+    }
+
+    private static PathHistory.Line line(
+            HistoryRecord line, Optional<Entry> live, Holders holders, BiPredicate<RelativePath, Long> isShown) {
+        Content content = line.state().map(HistoryRecord.State::content).orElse(null);
+        Attributes attributes =
+                line.state().map(HistoryRecord.State::attributes).orElse(null);
+        Digest digest = content instanceof Content.File file ? file.digest() : null;
+        boolean isMove = !line.what().isEnd() && !line.what().isLoser();
+        return new PathHistory.Line(
+                line.revision().toString(),
+                what(line.what()),
+                line.by().node().value(),
+                time(line.by().clockMillis()),
+                content == null ? null : type(content),
+                content == null ? 0 : sizeBytes(content),
+                digest == null ? null : digest.toString(),
+                content instanceof Content.Symlink(Bytes target) ? dev.lockstep.base.model.Escaped.of(target) : null,
+                attributes == null ? null : mode(attributes),
+                attributes == null ? null : modified(attributes),
+                line.path()
+                        .filter(path ->
+                                isMove && isShown.test(path, line.revision().logIndex()))
+                        .map(RelativePath::toString)
+                        .orElse(null),
+                line.isCurrent() && live.map(Entry::id).equals(Optional.of(line.entry())),
+                digest == null ? List.of() : names(holders.of(digest)),
+                digest != null && holders.isGone(digest),
+                line.isUnfinished());
+    }
+
+    private static String what(HistoryRecord.What what) {
+        return what.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static @Nullable String time(long clockMillis) {
+        return clockMillis == 0 ? null : Instant.ofEpochMilli(clockMillis).toString();
+    }
+
+    static String type(Content content) {
+        return switch (content) {
+            case Content.File _ -> "file";
+            case Content.Directory() -> "directory";
+            case Content.Symlink _ -> "symlink";
+        };
+    }
+
+    public static long sizeBytes(Content content) {
+        return switch (content) {
+            case Content.File file -> file.sizeBytes();
+            case Content.Directory() -> 0;
+            case Content.Symlink link -> link.target().size();
+        };
+    }
+
+    private static String mode(Attributes attributes) {
+        return String.format(Locale.ROOT, "%04o", attributes.mode());
+    }
+
+    private static String modified(Attributes attributes) {
+        return Instant.ofEpochSecond(0, attributes.mtimeNanos()).toString();
+    }
+
+    private static List<String> names(SortedSet<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).toList();
+    }
+
+    // --- bytes ---
+
+    /// A revision of a file or symlink.
+    ///
+    /// @param revision empty for the current one
+    public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
+            throws InterruptedException {
+        OptionalLong index = readPoint.index(isLocal);
+        if (index.isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        record Chosen(long index, Optional<HistoryRecord.State> state, Optional<Entry> live, Set<NodeId> undoers) {}
+        Chosen read = catalog.walk(view -> new Chosen(
+                view.appliedIndex(),
+                state(view, path, revision),
+                view.find(path),
+                undoers(revision.flatMap(asked -> view.history(path, asked)).stream())));
+        if (read.state().isEmpty()) {
+            return revision.isEmpty()
+                    ? missing(path, read.live())
+                    : new ReadResult.Missing<>("no revision " + revision.get() + " of " + path + " is known");
+        }
+        HistoryRecord.State state = read.state().get();
+        return found(path, state, read.index(), search.including(read.undoers()));
+    }
+
+    private static ReadResult<FileRevision> found(
+            RelativePath path, HistoryRecord.State state, long index, ContentSearch search) {
+        return new ReadResult.Found<>(index, new FileRevision(path, state.contentRevision(), state.content(), search));
+    }
+
+    /// A file or symlink as it was at an earlier log index.
+    public ReadResult<FileRevision> find(RelativePath path, long at, boolean isLocal)
+            throws IOException, InterruptedException {
+        ReadResult<HistoryRecord.State> then = then(at, isLocal, view -> {
+            Optional<Entry> found = view.find(path);
+            if (found.isEmpty() && !path.isRoot()) {
+                return new ReadResult.Missing<>("nothing was at " + path + " at log index " + at);
+            }
+            if (found.filter(entry -> entry.revision().logIndex() > at).isPresent()) {
+                return new ReadResult.Gone<>("the version of " + path + " at log index " + at + " is no longer known");
+            }
+            return found.filter(entry -> !entry.content().isDirectory()).isEmpty()
+                    ? missing(path, found)
+                    : new ReadResult.Found<>(at, state(found.get()));
+        });
+        return then.then(state -> found(path, state, at, search));
+    }
+
+    private static HistoryRecord.State state(Entry entry) {
+        return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision(), Provenance.NONE);
+    }
+
+    /// Reads the tree as it was at an earlier log index.
+    private <T> ReadResult<T> then(long at, boolean isLocal, Function<Catalog.View, ReadResult<T>> reader)
+            throws InterruptedException {
+        OptionalLong index = readPoint.index(isLocal);
+        if (index.isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        pastTrees.acquire();
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view -> {
+                if (at < view.oldestMoment()) {
+                    return new ReadResult.Gone<>(Changes.unknown(view.oldestMoment()));
+                }
+                return at > view.appliedIndex()
+                        ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
+                        : reader.apply(view.before(at, null, scope).view());
+            });
+        } finally {
+            pastTrees.release();
+        }
+    }
+
+    private static Optional<HistoryRecord.State> state(
+            Catalog.View view, RelativePath path, Optional<Revision> revision) {
+        Optional<Entry> live = view.find(path).filter(entry -> !entry.content().isDirectory());
+        if (live.isPresent() && revision.map(live.get().revision()::equals).orElse(true)) {
+            return Optional.of(state(live.get()));
+        }
+        return revision.flatMap(asked -> view.history(path, asked)).flatMap(HistoryRecord::state);
+    }
+
+    public static String unavailable(String name, Content.File file, Holders holders) {
+        String what = "the bytes of " + name;
+        if (holders.isGone(file.digest())) {
+            return what + " are gone: no node keeps them";
+        }
+        return holders.unreached().isEmpty()
+                ? what + " could not be had from " + names(holders.of(file.digest()))
+                : what + " are on no node that answers; not asked: " + names(holders.unreached());
+    }
+
+    // --- list ---
+
+    /// A part of a long listing.
+    ///
+    /// @param after the last name of the part before
+    /// @param limit up to [#ENTRIES_MAX]
+    public record Excerpt(Optional<Name> after, int limit) {}
+
+    /// The entries of a directory, or one file.
+    ///
+    /// @param withDeleted whether to add deleted paths below it that can be restored
+    public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, boolean withDeleted, boolean isLocal)
+            throws InterruptedException {
+        OptionalLong index = readPoint.index(isLocal);
+        if (index.isEmpty()) {
+            return new ReadResult.NoQuorum<>();
+        }
+        return catalog.walk(view -> {
+            Optional<Entry> found = view.find(path);
+            List<RelativePath> deleted = withDeleted ? view.deletedBelow(path, ENTRIES_MAX) : List.of();
+            if (found.isEmpty() && !path.isRoot() && deleted.isEmpty()) {
+                return new ReadResult.Missing<>("nothing is at " + path);
+            }
+            return new ReadResult.Found<>(
+                    view.appliedIndex(), listing(view, path, excerpt, found, deleted, view.appliedIndex()));
+        });
+    }
+
+    /// The entries that a directory had at an earlier log index, or one file.
+    public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, long at, boolean isLocal)
+            throws InterruptedException {
+        return then(at, isLocal, view -> {
+            Optional<Entry> found = view.find(path);
+            return found.isEmpty() && !path.isRoot()
+                    ? new ReadResult.Missing<>("nothing was at " + path + " at log index " + at)
+                    : new ReadResult.Found<>(at, listing(view, path, excerpt, found, List.of(), at));
+        });
+    }
+
+    private static Listing listing(
+            Catalog.View view,
+            RelativePath path,
+            Excerpt excerpt,
+            Optional<Entry> found,
+            List<RelativePath> deleted,
+            long index) {
+        List<Listing.ListedEntry> items = items(view, path, excerpt, found);
+        boolean isWhole = items.size() <= excerpt.limit()
+                && deleted.size() < ENTRIES_MAX
+                && deleted.stream().mapToLong(RelativePath::weight).sum() < Limits.LIST_WEIGHT_MAX;
+        List<Listing.DeletedFile> files =
+                deleted.stream().map(one -> deletedFile(view, one)).toList();
+        return new Listing(
+                path.toString(),
+                index,
+                items.subList(0, Math.min(excerpt.limit(), items.size())),
+                files.stream().map(Listing.DeletedFile::path).toList(),
+                files,
+                isWhole);
+    }
+
+    private static Listing.DeletedFile deletedFile(Catalog.View view, RelativePath path) {
+        List<HistoryRecord> records = view.lastDeleted(path);
+        HistoryRecord.Signature by = records.getLast().by();
+        return new Listing.DeletedFile(
+                path.toString(),
+                Deletions.lastSize(records.reversed()),
+                time(by.clockMillis()),
+                by.node().value());
+    }
+
+    /// The newest deletions below a directory in this node's catalog, see [Deletions].
+    public ReadResult.Found<List<Deletions.Deletion>> deletions(
+            RelativePath directory, int limit, Predicate<RelativePath> isShown) {
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view ->
+                    new ReadResult.Found<>(view.appliedIndex(), Deletions.of(view, directory, limit, isShown, scope)));
+        }
+    }
+
+    /// At most one more than the limit.
+    private static List<Listing.ListedEntry> items(
+            Catalog.View view, RelativePath path, Excerpt excerpt, Optional<Entry> found) {
+        boolean isDirectory = found.map(entry -> entry.content().isDirectory()).orElse(path.isRoot());
+        List<Entry> entries = isDirectory
+                ? view.children(
+                        found.map(Entry::id).orElse(EntryId.ROOT),
+                        excerpt.after().orElse(null),
+                        excerpt.limit() + 1)
+                : found.stream().toList();
+        DirectoryTotals totals = new DirectoryTotals(view);
+        return entries.stream()
+                .map(entry -> entry.content().isDirectory()
+                        ? directory(entry, totals.below(entry.id()), view)
+                        : file(entry, view))
+                .toList();
+    }
+
+    private static Listing.ListedEntry file(Entry entry, Catalog.View view) {
+        return new Listing.ListedEntry(
+                entry.name().toString(),
+                type(entry.content()),
+                sizeBytes(entry.content()),
+                null,
+                entry.revision().toString(),
+                mode(entry.attributes()),
+                modified(entry.attributes()),
+                view.latest(entry).map(line -> line.by().node().value()).orElse(null),
+                entry.isConflictCopy());
+    }
+
+    private static Listing.ListedEntry directory(
+            Entry entry, DirectoryTotals.@Nullable Total total, Catalog.View view) {
+        HistoryRecord latest =
+                total == null ? null : total.latest().flatMap(view::latest).orElse(null);
+        return new Listing.ListedEntry(
+                entry.name().toString(),
+                type(entry.content()),
+                total == null ? null : total.bytes(),
+                total == null ? null : total.files(),
+                entry.revision().toString(),
+                mode(entry.attributes()),
+                latest == null ? null : time(latest.by().clockMillis()),
+                latest == null ? null : latest.by().node().value(),
+                entry.isConflictCopy());
+    }
+}

@@ -1,0 +1,33 @@
+package dev.lockstep.history.query;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.replication.transfer.ContentSearch;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Finds out which old contents are still kept, on this node or on a server that answers. Calls block.
+public record KeptContents(ContentStore store, ContentSearch search) implements Function<List<Digest>, Set<Digest>> {
+    @Override
+    public Set<Digest> apply(List<Digest> contents) {
+        Set<Digest> kept = new HashSet<>();
+        try (var _ = store.stay()) {
+            contents.stream().filter(this::isHere).forEach(kept::add);
+        }
+        List<Digest> others =
+                contents.stream().filter(content -> !kept.contains(content)).toList();
+        kept.addAll(search.holders(others, false).byContent().keySet());
+        return kept;
+    }
+
+    private boolean isHere(Digest content) {
+        try {
+            return store.stands(content) || store.inline().get(content) != null;
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.lockstep.history.retention;
+
+import dev.lockstep.base.model.Retention;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.FolderSize;
+import dev.lockstep.cluster.catalog.records.HistoryCommand;
+import dev.lockstep.cluster.catalog.records.PeakSizes;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.ConsensusStatus;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets the leader advance the periods of the catalog's [PeakSizes], by its own `history-age` and running time. One
+/// thread runs the rounds.
+///
+/// The first period needs log format 6, which 1.0.0 cannot read. So it is only begun once the folder approaches the
+/// limits of 1.0.0. Later ones are only begun while a peak has yet to expire, so the log of an idle folder stays still.
+public final class HistoryPeriods {
+
+    /// The first period begins at this fraction of a limit.
+    private static final int APPROACH_PART = 5;
+
+    private static final Logger log = LoggerFactory.getLogger(HistoryPeriods.class);
+
+    private final Catalog catalog;
+    private final Consensus consensus;
+    private final BooleanSupplier isReadByAll;
+    private final Supplier<Retention> retention;
+    private final InstantSource clock;
+    private final LongFunction<Duration> age;
+    private CompletableFuture<Void> proposed = CompletableFuture.completedFuture(null);
+
+    /// @param isReadByAll whether every member can read a [HistoryCommand]
+    /// @param age         as in [HistoryKeeper]
+    public HistoryPeriods(
+            Catalog catalog,
+            Consensus consensus,
+            BooleanSupplier isReadByAll,
+            Supplier<Retention> retention,
+            InstantSource clock,
+            LongFunction<Duration> age) {
+        this.catalog = catalog;
+        this.consensus = consensus;
+        this.isReadByAll = isReadByAll;
+        this.retention = retention;
+        this.clock = clock;
+        this.age = age;
+    }
+
+    /// Must be called soon after commits, and now and then without any. If the proposal fails, a later round repeats
+    /// it.
+    public void round() {
+        if (proposed.isDone()) {
+            catalog.read(this::next)
+                    .filter(_ ->
+                            consensus.status().role() == ConsensusStatus.RaftRole.LEADER && isReadByAll.getAsBoolean())
+                    .ifPresent(this::propose);
+        }
+    }
+
+    private void propose(HistoryCommand.BeginPeriod command) {
+        proposed = consensus.propose(command.encode()).thenAccept(logIndex -> {
+            if (command.number() == 1) {
+                log.atInfo()
+                        .addKeyValue("logIndex", logIndex)
+                        .log("the limits of the history now follow the peak size of the folder");
+            }
+        });
+    }
+
+    private Optional<HistoryCommand.BeginPeriod> next(Catalog.View view) {
+        long period = view.peaks().period();
+        return (period == 0 ? approachesLimits(view) : isOver(view))
+                ? Optional.of(new HistoryCommand.BeginPeriod(period + 1, clock.millis(), view.largestSize()))
+                : Optional.empty();
+    }
+
+    private boolean approachesLimits(Catalog.View view) {
+        return view.entries() + view.journalLines() > catalog.limits().totalMax() / APPROACH_PART
+                || view.largestSize().bytes() > Retention.DEFAULT.bytesMax() / APPROACH_PART;
+    }
+
+    private boolean isOver(Catalog.View view) {
+        Duration lasted = age.apply(TimeUnit.MILLISECONDS.toNanos(view.peaks().begunMillis()));
+        return !view.largestSize().equals(new FolderSize(view.entries(), view.fileBytes()))
+                && lasted.compareTo(retention.get().age().dividedBy(PeakSizes.PERIODS_PER_AGE)) >= 0;
+    }
+}

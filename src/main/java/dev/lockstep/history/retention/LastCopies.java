@@ -1,0 +1,30 @@
+package dev.lockstep.history.retention;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Finds the old contents that this server must not give up for free space. Of the servers that hold a content, the
+/// first in the order of [Keepers] keeps it. So one copy stays also if all of them prune at the same moment. Calls
+/// block.
+record LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) implements Pruner.OtherHolders {
+    @Override
+    public Set<Digest> keptHere(List<Digest> contents) {
+        Keepers keepers = new Keepers(servers.get(), Optional.empty());
+        if (contents.isEmpty() || !keepers.servers().contains(self)) {
+            return Set.of();
+        }
+        Holders holders = search.holders(contents, false);
+        return contents.stream()
+                .filter(content -> keepers.inOrder(content)
+                        .takeWhile(one -> !one.equals(self))
+                        .noneMatch(one -> holders.of(content).contains(one)))
+                .collect(Collectors.toSet());
+    }
+}

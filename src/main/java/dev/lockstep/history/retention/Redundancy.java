@@ -1,0 +1,374 @@
+package dev.lockstep.history.retention;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Anti-entropy for contents: has each one held by a majority of the servers. Readers do not count.
+///
+/// 1. Each server reads the history records, the new ones as they come and all again every ten minutes, and asks the
+///    voters who holds the old contents that it lacks ([Shortfall], with backoff).
+/// 2. If too few do, rendezvous hashing ([Keepers]) names the servers that copy it; after four attempts any does.
+/// 3. Nothing is copied that is past the retention, or that the [Pruner] would remove at once.
+///
+/// Current contents are fetched when they are placed; [UnplacedContents] only counts their holders. A change of
+/// members starts the count anew. One thread runs the rounds.
+public final class Redundancy {
+    private static final int BATCH_RECORDS = 256;
+    private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
+    /// Further ones are checked again by the next pass.
+    private static final int UNREPLACED_MAX = 1024;
+
+    static final int NAMED_MAX = 5;
+    private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
+    /// After so long a round stops copying, so that the count stays fresh.
+    private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
+
+    /// The longest that the records of many commits in a row wait for their end, and for the folder.
+    private static final long FOLLOWING_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private static final long LASTING_NANOS = Duration.ofMinutes(1).toNanos();
+    /// A removal that nobody asks about any more has been given up.
+    private static final long LEAVING_NANOS = Duration.ofMinutes(2).toNanos();
+
+    private final Sources parts;
+    private final Pruner pruner;
+    private volatile long knownErasure;
+    private volatile @Nullable Leaving leaving;
+    private volatile Published published = new Published(new Keepers(List.of(), Optional.empty()), HolderCount.UNKNOWN);
+    private @Nullable Pass pass;
+    private long fallenNanos;
+
+    /// @param servers the voters that have the folder
+    /// @param clock monotonic, nanoseconds
+    public record Sources(
+            NodeId self,
+            Supplier<List<NodeId>> servers,
+            Catalog catalog,
+            ContentStore store,
+            ContentSearch search,
+            FolderReplica replica,
+            LongSupplier clock) {}
+
+    private record Leaving(NodeId node, long askedNanos) {}
+
+    private record Published(Keepers keepers, HolderCount count) {}
+
+    Redundancy(Sources parts, Pruner pruner) {
+        this.parts = parts;
+        this.pruner = pruner;
+    }
+
+    /// Contents that were erased up to this log index are no longer copied. Any thread.
+    long knownErasure() {
+        return knownErasure;
+    }
+
+    /// Any thread.
+    public HolderCount count() {
+        Published last = published;
+        return last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
+    }
+
+    /// Counts and copies as if a voter had left already, for as long as somebody keeps asking. Any thread.
+    public HolderCount countWithout(NodeId voter) {
+        leaving = new Leaving(voter, parts.clock().getAsLong());
+        return count();
+    }
+
+    private Keepers keepers() {
+        Optional<NodeId> going = Optional.ofNullable(leaving)
+                .filter(one -> parts.clock().getAsLong() - one.askedNanos() < LEAVING_NANOS)
+                .map(Leaving::node)
+                .filter(parts.search()::isVoter);
+        return new Keepers(parts.servers().get(), going);
+    }
+
+    /// Whether a commit is not the only reason for another round. Any thread.
+    boolean isOutdated() {
+        Published last = published;
+        return !last.keepers().equals(keepers()) || last.keepers().leaving().isPresent();
+    }
+
+    /// Whether nothing is left to ask for or to copy.
+    boolean isIdle() {
+        return pass != null && pass.isIdle() && !parts.store().files().hasLost();
+    }
+
+    void countAnew() {
+        pass = null;
+    }
+
+    /// @return whether more work is waiting
+    boolean round() throws IOException, InterruptedException {
+        Keepers keepers = keepers();
+        long erasure = parts.catalog().read(Catalog.View::erasureProgress).dueIndex();
+        if (pass == null || !pass.keepers.equals(keepers)) {
+            pass = new Pass(keepers, pass == null);
+        } else if (erasure != knownErasure) {
+            // The pass may be waiting to copy erased contents.
+            pass = new Pass(keepers, pass.isAlone);
+        }
+        knownErasure = erasure;
+        return pass.round();
+    }
+
+    /// The work for one list of servers.
+    private final class Pass {
+        private final Keepers keepers;
+        private final boolean isKeeper;
+        private final boolean isAlone;
+        private final long beganNanos = parts.clock().getAsLong();
+        private final Shortfall shortfall;
+        private final long firstIndex = parts.catalog().appliedIndex();
+        /// Old versions that are still in the folder here: a program may overwrite them before they are replaced.
+        private final Map<EntryId, HistoryRecord> unreplaced = new LinkedHashMap<>();
+
+        private @Nullable HistoryRecord last;
+        /// The latest time of the records since the oldest one.
+        private long latestMillis;
+
+        private long againNanos = parts.clock().getAsLong() + PASS_EVERY_NANOS;
+        /// Contents that were damaged on this node. It copies them again even if another node could.
+        private Set<Digest> damaged = Set.of();
+        /// All records that were superseded up to here have been read.
+        private long readIndex = -1;
+
+        private long countedIndex = -1;
+        /// The applied index of the last round.
+        private long seenIndex = -1;
+        /// Since when more than one batch of new records waits.
+        private OptionalLong followingSinceNanos = OptionalLong.empty();
+
+        private final UnplacedContents current;
+
+        /// @param isAlone whether only this server counts again: after its start, or when its disk has free space again
+        Pass(Keepers keepers, boolean isAlone) {
+            this.keepers = keepers;
+            this.isAlone = isAlone;
+            this.isKeeper = keepers.servers().contains(parts.self());
+            this.current = new UnplacedContents(parts, keepers);
+            this.shortfall = new Shortfall(parts.self(), keepers);
+        }
+
+        boolean isIdle() {
+            return followingSinceNanos.isEmpty()
+                    && shortfall.isEmpty()
+                    && unreplaced.isEmpty()
+                    && current.isEmpty()
+                    && countedIndex >= firstIndex
+                    && current.logIndex() >= parts.catalog().appliedIndex();
+        }
+
+        boolean round() throws IOException, InterruptedException {
+            boolean isBehind;
+            List<Digest> due;
+            // A removal waits for the count, so all records are read before anything is copied.
+            do {
+                try (var _ = parts.store().stay()) {
+                    isBehind = !shortfall.isFull() && read();
+                }
+                due = shortfall.due(parts.clock().getAsLong(), ASKED_FOR_MAX);
+                ask(due);
+            } while (isBehind && readIndex < firstIndex && keepers.leaving().isPresent());
+            current.count(firstIndex);
+            boolean isCopying = copy();
+            publish();
+            return isBehind || isCopying || due.size() == ASKED_FOR_MAX;
+        }
+
+        // --- old contents ---
+
+        /// Reads the next records. Starts over with the oldest at intervals, and after damage.
+        ///
+        /// @return whether more are waiting
+        private boolean read() throws IOException, InterruptedException {
+            long nowNanos = parts.clock().getAsLong();
+            long appliedIndex = parts.catalog().appliedIndex();
+            List<HistoryRecord> again = List.copyOf(unreplaced.values());
+            unreplaced.clear();
+            for (HistoryRecord line : again) {
+                take(line, nowNanos);
+            }
+            HistoryRecord after = last;
+            List<HistoryRecord> batch = parts.catalog().read(view -> view.superseded(after, BATCH_RECORDS));
+            if (isAheadOfFolder(batch, appliedIndex, nowNanos)) {
+                return false;
+            }
+            for (HistoryRecord line : batch) {
+                // Records arrive in log order: none is older than one before it, even if the clock of its node was
+                // behind.
+                latestMillis =
+                        Math.max(latestMillis, line.superseded().orElseThrow().clockMillis());
+                if (!pruner.isTooOld(latestMillis)) {
+                    take(line, nowNanos);
+                }
+                last = line;
+            }
+            if (batch.size() == BATCH_RECORDS) {
+                readIndex = Math.max(
+                        readIndex,
+                        batch.getLast().superseded().orElseThrow().by().logIndex() - 1);
+                return true;
+            }
+            readIndex = appliedIndex;
+            if (nowNanos - againNanos < 0 && !parts.store().files().hasLost()) {
+                return false;
+            }
+            last = null;
+            latestMillis = 0;
+            damaged = parts.store().files().takeLost();
+            againNanos = nowNanos + PASS_EVERY_NANOS;
+            return true;
+        }
+
+        /// While a large deletion or rewrite is under way, its contents move to the history on all nodes. Until then
+        /// each would be searched in every other place, and once more afterwards.
+        private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos)
+                throws InterruptedException {
+            boolean isLogMoving = appliedIndex != seenIndex;
+            seenIndex = appliedIndex;
+            if (batch.size() < BATCH_RECORDS
+                    || keepers.leaving().isPresent()
+                    || batch.getFirst().superseded().orElseThrow().by().logIndex()
+                            <= Math.max(firstIndex, countedIndex)) {
+                followingSinceNanos = batch.size() < BATCH_RECORDS ? OptionalLong.empty() : followingSinceNanos;
+                return false;
+            }
+            followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
+            return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
+                    && (isLogMoving
+                            || !Futures.awaitOrCancel(
+                                            parts.replica().hasPlaced(appliedIndex), Duration.ofNanos(FOLLOWING_NANOS))
+                                    .orElse(true));
+        }
+
+        private void take(HistoryRecord line, long nowNanos) throws IOException {
+            // An undone version stays on the node that has undone it.
+            if (!(line.state().map(HistoryRecord.State::content).orElse(null) instanceof Content.File file)
+                    || line.what() == HistoryRecord.What.UNDONE
+                    || !(isKeeper || damaged.contains(file.digest()))) {
+                return;
+            }
+            boolean isUnreplaced =
+                    parts.store().inFolder().isRecorded(line.entry(), file) && !isCurrent(line.entry(), file);
+            if (!parts.store().has(file.digest())) {
+                addLacking(file, line, nowNanos);
+            } else if (isUnreplaced && unreplaced.size() < UNREPLACED_MAX) {
+                unreplaced.put(line.entry(), line);
+            }
+        }
+
+        /// After the restore of a disk, the records of the lost contents arrive again while the node catches up.
+        private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
+            boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
+                    || nowNanos - beganNanos < LASTING_NANOS;
+            if (isAlone && isEarlier) {
+                shortfall.addUnnoticed(file, line, nowNanos);
+            } else {
+                shortfall.add(file, line, nowNanos);
+            }
+        }
+
+        private boolean isCurrent(EntryId id, Content content) {
+            return parts.catalog()
+                    .read(view -> Optional.ofNullable(view.entry(id)))
+                    .filter(entry -> entry.content().equals(content))
+                    .isPresent();
+        }
+
+        private void ask(List<Digest> due) {
+            Holders holders = parts.search().holders(due, !due.stream().allMatch(shortfall::isNew));
+            long nowNanos = parts.clock().getAsLong();
+            for (Digest content : due) {
+                if (holders.of(content).contains(parts.self())) {
+                    shortfall.settle(content);
+                } else {
+                    shortfall.answered(content, holders, damaged.contains(content), nowNanos);
+                }
+            }
+        }
+
+        /// @return whether more copies are waiting
+        private boolean copy() {
+            long untilNanos = parts.clock().getAsLong() + COPYING_NANOS;
+            List<Shortfall.Waiting> mine = shortfall.mine(ASKED_FOR_MAX);
+            Predicate<Content.File> isWelcome =
+                    pruner.welcome(mine.stream().map(Shortfall.Waiting::content).toList());
+            for (Shortfall.Waiting one : mine) {
+                if (parts.clock().getAsLong() - untilNanos > 0) {
+                    return true;
+                }
+                if (!isWelcome.test(one.content()) || parts.search().copyToHistory(one.content(), one.holders())) {
+                    shortfall.settle(one.content().digest());
+                } else {
+                    shortfall.failed(one.content().digest());
+                }
+            }
+            return mine.size() == ASKED_FOR_MAX;
+        }
+
+        // --- the count ---
+
+        private void publish() {
+            countedIndex =
+                    Math.max(countedIndex, Math.min(current.logIndex(), Math.min(readIndex, shortfall.knownIndex())));
+            long few = shortfall.few() + current.few();
+            long nowNanos = parts.clock().getAsLong();
+            long fewBefore = published.count().few();
+            fallenNanos = few < fewBefore || fewBefore == 0 ? nowNanos : fallenNanos;
+            List<Supplier<String>> leavingWith = new ArrayList<>();
+            List<HistoryRecord> leavingOld = shortfall.leaving();
+            current.someLeaving().forEach(entry -> leavingWith.add(() -> path(entry.id())));
+            leavingOld.forEach(line -> leavingWith.add(() -> "an old version of " + path(line)));
+            published = new Published(
+                    keepers,
+                    new HolderCount(
+                            countedIndex >= firstIndex ? countedIndex : -1,
+                            few,
+                            nowNanos - fallenNanos > LASTING_NANOS,
+                            current.nowhere(),
+                            files(current.leaving() + leavingOld.size(), leavingWith)));
+        }
+    }
+
+    private static HolderCount.Files files(long count, List<Supplier<String>> paths) {
+        return new HolderCount.Files(
+                count,
+                paths.stream().limit(NAMED_MAX).map(Supplier::get).distinct().toList());
+    }
+
+    private String path(HistoryRecord line) {
+        return line.what().isLoser() ? line.path().map(RelativePath::toString).orElse("a file") : path(line.entry());
+    }
+
+    private String path(EntryId entry) {
+        return parts.catalog()
+                .read(view -> Optional.ofNullable(view.path(entry))
+                        .or(() -> view.end(entry).flatMap(HistoryRecord::path)))
+                .map(RelativePath::toString)
+                .orElse("a file");
+    }
+}

@@ -1,0 +1,155 @@
+package dev.lockstep.history.retention;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.index.Workspace;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The worth of old contents to users. It depends only on the records of the catalog, so nodes that cannot keep
+/// everything keep the same versions.
+///
+/// The last version before a file was deleted or changed is worth most, the more the later that happened: so the
+/// newest mistakes can be undone completely. Next are the last version of a busy file, the first version of each file,
+/// and versions that were current at a round time: midnight is worth more than a full hour. The older the
+/// version, the rounder the time must be, so a file that changes constantly keeps fewer of its older versions.
+/// Unfinished versions are worth least, unless the file has no others.
+final class RetentionRank {
+    /// For a content without a record: users cannot request it any more.
+    static final long NONE = 0;
+
+    private static final long UNFINISHED = NONE + 1;
+    private static final int LAST_VERSION = 2 * Long.SIZE;
+    private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
+    private static final int TIME_BITS = 48;
+
+    /// A file is busy if it was saved so many times within the hour up to its last change.
+    private static final int BUSY_SAVES = 5;
+
+    private static final long HOUR_MILLIS = 3_600_000;
+
+    private RetentionRank() {}
+
+    /// @param nowMillis since 1970
+    /// @return a higher value for a content that is to be kept longer
+    static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
+        Map<Digest, Long> worth = new HashMap<>();
+        contents.forEach(content -> worth.put(content, NONE));
+        rank(view, nowMillis, (content, own) -> worth.computeIfPresent(content, (_, known) -> Math.max(known, own)));
+        return worth;
+    }
+
+    /// Whether a content of this worth is the last version before a file was changed or deleted.
+    static boolean isLastVersion(long worth) {
+        return worth >> TIME_BITS >= LAST_VERSION;
+    }
+
+    /// Like [#isLastVersion], but false for a file that is being saved all the time.
+    static boolean isLastOfQuietFile(long worth) {
+        return worth >> TIME_BITS >= LAST_OF_QUIET_FILE;
+    }
+
+    /// Like [#of(Catalog.View, Collection, long)], for any number of contents.
+    static WorthTable ofAll(Catalog.View view, long nowMillis, Workspace.Scope scope) {
+        WorthTable worth = new WorthTable(scope);
+        rank(view, nowMillis, worth::add);
+        return worth;
+    }
+
+    /// @param worth may receive a content several times; the highest value counts
+    private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
+        view.forEachHistory(lines -> {
+            int last = last(view, lines);
+            Entry live = view.entry(lines.getLast().entry());
+            long ofLast = last < 0 ? NONE : ofLast(lines, last, live != null, nowMillis);
+            if (last >= 0
+                    && live != null
+                    && live.content() instanceof Content.File file
+                    && state(lines.get(last)) instanceof Content.File before
+                    && before.sizeBytes() < file.sizeBytes()) {
+                // The copy of a growing file holds its earlier versions, too.
+                worth.accept(file.digest(), ofLast);
+            }
+            boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
+            long before = NONE;
+            for (int i = 0; i < lines.size(); i++) {
+                HistoryRecord line = lines.get(i);
+                long own = isAnyWhole && line.isUnfinished()
+                        ? UNFINISHED
+                        : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
+                // The shorter versions of a grown file are removed with the longest one.
+                before = isGrown(line) ? Math.max(before, own) : own;
+                Digest content = content(line);
+                if (content != null) {
+                    worth.accept(content, before);
+                }
+            }
+        });
+    }
+
+    private static long ofLast(List<HistoryRecord> lines, int last, boolean isLive, long nowMillis) {
+        HistoryRecord.Superseded end = lines.get(last).superseded().orElseThrow();
+        boolean isBusy = isLive
+                && last >= BUSY_SAVES
+                && end.clockMillis() - lines.get(last - BUSY_SAVES).by().clockMillis() < HOUR_MILLIS;
+        return isBusy
+                ? of(lines.get(last), false, true, nowMillis)
+                : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
+    }
+
+    /// The index of the last version that differs from the file's current one, and is whole if any is.
+    ///
+    /// @return -1 for a loser, or if a file that was deleted later at the same path has the last version
+    private static int last(Catalog.View view, List<HistoryRecord> lines) {
+        HistoryRecord end = lines.getLast();
+        if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {
+            return -1;
+        }
+        Entry live = view.entry(end.entry());
+        boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
+        int last = lines.size() - 1;
+        while (last >= 0
+                && (lines.get(last).state().isEmpty()
+                        || (isAnyWhole && lines.get(last).isUnfinished())
+                        || (live != null && live.content().equals(state(lines.get(last)))))) {
+            last--;
+        }
+        return last;
+    }
+
+    private static boolean isWhole(HistoryRecord line) {
+        return line.state().isPresent() && !line.isUnfinished();
+    }
+
+    private static boolean isGrown(HistoryRecord line) {
+        return line.state().flatMap(state -> state.provenance().grownSince()).isPresent();
+    }
+
+    private static @Nullable Content state(HistoryRecord line) {
+        return line.state().map(HistoryRecord.State::content).orElse(null);
+    }
+
+    private static @Nullable Digest content(HistoryRecord line) {
+        return state(line) instanceof Content.File file ? file.digest() : null;
+    }
+
+    private static long of(HistoryRecord line, boolean isFirst, boolean isLast, long nowMillis) {
+        long untilMillis = line.superseded().orElseThrow().clockMillis();
+        long sinceMillis = isFirst ? 0 : line.by().clockMillis();
+        int roundness = bits(sinceMillis ^ untilMillis);
+        int age = bits(Math.max(0, nowMillis - untilMillis));
+        int rank = Long.SIZE + roundness - age + (isLast ? LAST_VERSION : 0);
+        return ((long) rank << TIME_BITS) + Math.clamp(untilMillis, 0, (1L << TIME_BITS) - 1);
+    }
+
+    private static int bits(long number) {
+        return Long.SIZE - Long.numberOfLeadingZeros(number);
+    }
+}

@@ -1,0 +1,286 @@
+package dev.lockstep.history.rewind;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the next change that returns an entry to its earlier state. Entries that somebody has changed since the
+/// rewind was planned stay as they are. One thread.
+///
+/// Deleted entries come back as new ones, and each change depends on the state that it was decided from.
+final class RewindRules {
+    private final Catalog.View then;
+    private final Catalog.View planned;
+    private final Catalog.View now;
+    private final Counterparts atPlan;
+    private final Counterparts current;
+
+    /// @param then the earlier tree
+    /// @param planned the tree when the rewind was planned
+    RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
+        this.then = then;
+        this.planned = planned;
+        this.now = now;
+        this.atPlan = atPlan;
+        this.current = new Counterparts(then, now);
+    }
+
+    sealed interface Next {
+        /// The entry is as it was.
+        record Done() implements Next {}
+
+        /// The entry stays as it is.
+        record Stays(String reason) implements Next {}
+
+        /// Another entry must change first.
+        ///
+        /// @param blocker the entry in the way; null if a directory is missing, or one has entries
+        record Waits(@Nullable EntryId blocker, String reason) implements Next {}
+
+        /// @param content the bytes that the change needs, if it needs any
+        record Proceed(Change.Conditional change, Optional<Content.File> content) implements Next {}
+    }
+
+    private static final Next DONE = new Next.Done();
+
+    Next next(EntryId id) {
+        Entry earlier = then.entry(id);
+        Entry seen = planned.entry(id);
+        if (earlier == null) {
+            return seen == null || atPlan.isSuccessor(seen) ? DONE : remove(seen, now.entry(id));
+        }
+        if (seen != null) {
+            return change(earlier, seen, now.entry(id));
+        }
+        Optional<Entry> successor = atPlan.successor(earlier);
+        return successor.isPresent()
+                ? change(earlier, successor.get(), now.entry(successor.get().id()))
+                : create(earlier);
+    }
+
+    private Next remove(Entry seen, @Nullable Entry entry) {
+        if (entry == null) {
+            return DONE;
+        }
+        if (!isUntouched(entry, seen)) {
+            return new Next.Stays("changed meanwhile");
+        }
+        if (entry.content().isDirectory() && !now.children(entry.id(), 1).isEmpty()) {
+            return new Next.Waits(null, "has other files");
+        }
+        EntryPath entryPath = entryPath(entry.parent(), entry.name());
+        return new Next.Proceed(
+                conditional(expected(entry), new Change.Delete(entry.id(), entry.revision(), entryPath)),
+                Optional.empty());
+    }
+
+    private Next create(Entry earlier) {
+        Optional<EntryId> parent = current.directory(earlier.parent());
+        if (parent.isEmpty()) {
+            return new Next.Waits(null, "its directory is missing");
+        }
+        Entry resident = now.child(parent.get(), earlier.name());
+        if (resident != null) {
+            boolean isNew = planned.entry(resident.id()) == null;
+            return !isNew
+                    ? new Next.Waits(resident.id(), "something else has its name")
+                    : isAlike(resident, earlier) ? DONE : new Next.Stays("created meanwhile");
+        }
+        EntryPath entryPath = entryPath(parent.get(), earlier.name());
+        return new Next.Proceed(
+                conditional(
+                        free(entryPath),
+                        new Change.Put(
+                                entryPath, Optional.empty(), Revision.NONE, earlier.content(), earlier.attributes())),
+                file(earlier));
+    }
+
+    /// @param seen the entry when the rewind was planned
+    private Next change(Entry earlier, Entry seen, @Nullable Entry entry) {
+        if (entry == null) {
+            return new Next.Stays("deleted meanwhile");
+        }
+        Optional<EntryId> parent = current.directory(earlier.parent());
+        if (parent.isEmpty()) {
+            return new Next.Waits(null, "its directory is missing");
+        }
+        if (!isAt(entry, parent.get(), earlier.name())) {
+            return isUntouched(entry, seen)
+                    ? move(entry, parent.get(), earlier.name())
+                    : new Next.Stays("changed meanwhile");
+        }
+        if (isAlike(entry, earlier)) {
+            return DONE;
+        }
+        if (!isAlike(entry, seen)) {
+            return new Next.Stays("changed meanwhile");
+        }
+        EntryPath entryPath = entryPath(entry.parent(), entry.name());
+        return new Next.Proceed(
+                conditional(
+                        expected(entry),
+                        new Change.Put(
+                                entryPath,
+                                Optional.of(entry.id()),
+                                entry.revision(),
+                                earlier.content(),
+                                earlier.attributes())),
+                entry.content().equals(earlier.content()) ? Optional.empty() : file(earlier));
+    }
+
+    private Next move(Entry entry, EntryId parent, Name name) {
+        Entry resident = now.child(parent, name);
+        if (resident != null) {
+            return new Next.Waits(resident.id(), "something else has its name");
+        }
+        EntryId inside = null;
+        for (Entry above = now.entry(parent); above != null; above = now.entry(above.parent())) {
+            if (above.id().equals(entry.id())) {
+                return new Next.Waits(inside, "its directory is inside it");
+            }
+            inside = isToMove(above) ? above.id() : inside;
+        }
+        return new Next.Proceed(relocate(entry, parent, name), Optional.empty());
+    }
+
+    private boolean isToMove(Entry entry) {
+        Entry earlier = then.entry(entry.id());
+        return earlier != null
+                && !(entry.name().equals(earlier.name())
+                        && current.directory(earlier.parent()).equals(Optional.of(entry.parent())));
+    }
+
+    /// Moves entries at once that are in each other's way.
+    Change.Conditional exchange(List<EntryId> entries) {
+        List<Change.Relocation> relocations = entries.stream()
+                .map(id -> {
+                    Entry earlier = required(then.entry(id));
+                    EntryId parent = current.directory(earlier.parent()).orElseThrow();
+                    return new Change.Relocation(id, entryPath(parent, earlier.name()));
+                })
+                .toList();
+        List<Change.Expected> expected = entries.stream()
+                .limit(Change.Conditional.CHANGES_MAX)
+                .map(id -> expected(required(now.entry(id))))
+                .toList();
+        return new Change.Conditional(expected, List.of(new Change.Move(relocations)));
+    }
+
+    /// Gives an entry another name for a moment, because another one waits for its path while it waits itself.
+    ///
+    /// @return empty if the entry stays at its path, or has entries that stay in it
+    Optional<Change.Conditional> aside(EntryId id) {
+        Entry entry = now.entry(id);
+        Entry seen = planned.entry(id);
+        if (entry == null || seen == null || !isUntouched(entry, seen) || isAside(entry)) {
+            return Optional.empty();
+        }
+        boolean isToLeave = then.entry(id) == null ? isToBeEmpty(id) : isToMove(entry);
+        return isToLeave ? Optional.of(relocate(entry, EntryId.ROOT, aside(entry))) : Optional.empty();
+    }
+
+    private boolean isToBeEmpty(EntryId directory) {
+        boolean[] isToBeEmpty = {true};
+        now.forEachChild(directory, child -> isToBeEmpty[0] = isToBeEmpty[0] && isToLeave(child));
+        return isToBeEmpty[0];
+    }
+
+    private boolean isToLeave(Entry child) {
+        return then.entry(child.id()) == null
+                ? planned.entry(child.id()) != null && isToBeEmpty(child.id())
+                : isToMove(child);
+    }
+
+    /// Returns an entry from [#aside] to the path that it had when the rewind was planned, or to its name at the top.
+    Optional<Change.Conditional> back(EntryId id) {
+        Entry entry = now.entry(id);
+        Entry seen = planned.entry(id);
+        if (entry == null || seen == null || !isAside(entry) || isAside(seen)) {
+            return Optional.empty();
+        }
+        return Stream.of(seen.parent(), EntryId.ROOT)
+                .filter(parent -> parent.equals(EntryId.ROOT) || now.entry(parent) != null)
+                .filter(parent -> !isWithin(parent, id) && now.child(parent, seen.name()) == null)
+                .map(parent -> relocate(entry, parent, seen.name()))
+                .findFirst();
+    }
+
+    private boolean isWithin(EntryId directory, EntryId top) {
+        EntryId at = directory;
+        for (Entry above = now.entry(at); above != null && !at.equals(top); above = now.entry(at)) {
+            at = above.parent();
+        }
+        return at.equals(top);
+    }
+
+    private static boolean isAside(Entry entry) {
+        return isAt(entry, EntryId.ROOT, aside(entry));
+    }
+
+    private static Name aside(Entry entry) {
+        return Name.of("rewinding-" + entry.id());
+    }
+
+    private Change.Conditional relocate(Entry entry, EntryId parent, Name name) {
+        EntryPath entryPath = entryPath(parent, name);
+        Change.Move move = new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath)));
+        return new Change.Conditional(List.of(expected(entry), free(entryPath)), List.of(move));
+    }
+
+    private static Entry required(@Nullable Entry entry) {
+        if (entry == null) {
+            throw new IllegalStateException("the entry was there a moment ago");
+        }
+        return entry;
+    }
+
+    // --- changes ---
+
+    private static Change.Conditional conditional(Change.Expected expected, Change change) {
+        return new Change.Conditional(List.of(expected), List.of(change));
+    }
+
+    private Change.Expected expected(Entry entry) {
+        return new Change.Expected(
+                entryPath(entry.parent(), entry.name()),
+                Optional.of(entry.id()),
+                entry.revision(),
+                Optional.of(entry.changed()));
+    }
+
+    private static Change.Expected free(EntryPath entryPath) {
+        return new Change.Expected(entryPath, Optional.empty(), Revision.NONE);
+    }
+
+    private EntryPath entryPath(EntryId parent, Name name) {
+        return now.entryPath(parent, name);
+    }
+
+    private static Optional<Content.File> file(Entry earlier) {
+        return earlier.content() instanceof Content.File file ? Optional.of(file) : Optional.empty();
+    }
+
+    // --- states ---
+
+    /// Whether nobody has changed the entry since the rewind was planned.
+    private static boolean isUntouched(Entry entry, Entry seen) {
+        return isAlike(entry, seen) && (isAt(entry, seen.parent(), seen.name()) || isAside(entry));
+    }
+
+    static boolean isAlike(Entry one, Entry other) {
+        return one.content().equals(other.content()) && one.attributes().equals(other.attributes());
+    }
+
+    private static boolean isAt(Entry entry, EntryId parent, Name name) {
+        return entry.parent().equals(parent) && entry.name().equals(name);
+    }
+}

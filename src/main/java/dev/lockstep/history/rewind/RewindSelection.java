@@ -1,0 +1,183 @@
+package dev.lockstep.history.rewind;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.CatalogAsOf;
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.history.rewind.RewindPlan.Fate;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Selects the entries that a rewind returns to their earlier state, and counts them. One thread.
+final class RewindSelection {
+    private final Rewinder.Wish wish;
+    private final CatalogAsOf past;
+    private final Catalog.View then;
+    private final Catalog.View planned;
+    private final Counterparts atPlan;
+    private final BiPredicate<RelativePath, Boolean> ignored;
+    private final RewindPlan.Count count = new RewindPlan.Count();
+
+    /// @param planned the tree at the log index of the plan
+    /// @param ignored whether a path is ignored now; the other argument says if it is a directory
+    RewindSelection(
+            Rewinder.Wish wish, CatalogAsOf past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
+        this.wish = wish;
+        this.past = past;
+        this.then = past.view();
+        this.planned = planned;
+        this.atPlan = new Counterparts(then, planned);
+        this.ignored = ignored;
+    }
+
+    /// Receives the contents that the selected entries need.
+    @FunctionalInterface
+    interface Needed {
+        void accept(Fate kind, Content.File content, RelativePath path) throws IOException;
+    }
+
+    RewindPlan.Count count() {
+        return count;
+    }
+
+    /// @param selected receives the entries to return
+    void select(Consumer<EntryId> selected, Needed needed) throws IOException {
+        for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
+            Map.Entry<EntryId, Revision> one = changed.next();
+            if (one.getValue().logIndex() <= wish.now().orElse(Long.MAX_VALUE) && select(one.getKey(), needed)) {
+                selected.accept(one.getKey());
+            }
+        }
+        past.disputed().forEachRemaining(id -> {
+            Entry entry = planned.entry(id);
+            if (entry != null && isWanted(null, planned.path(id), entry)) {
+                boolean _ = skip(Fate.DISPUTED, entry);
+            }
+        });
+    }
+
+    private boolean select(EntryId id, Needed needed) throws IOException {
+        Entry earlier = then.entry(id);
+        Entry seen = planned.entry(id);
+
+        if (earlier == null) {
+            return seen != null
+                    && !wish.keepsNew()
+                    && !wish.isDeletedOnly()
+                    && !atPlan.isSuccessor(seen)
+                    && isWanted(null, planned.path(id), seen)
+                    && (past.mayLackFileAt(Objects.requireNonNull(planned.path(id)))
+                            ? skip(Fate.LOST, seen)
+                            : count(Fate.GONE, id, seen, planned));
+        }
+        Optional<Entry> successor = seen == null ? atPlan.successor(earlier) : Optional.of(seen);
+        boolean isAlike =
+                successor.filter(now -> RewindRules.isAlike(now, earlier)).isPresent();
+        boolean isSamePlace = seen == null
+                || (seen.name().equals(earlier.name())
+                        && atPlan.directory(earlier.parent()).equals(Optional.of(seen.parent())));
+        Fate kind = successor.isEmpty() ? Fate.BACK : isAlike ? Fate.MOVED : Fate.OLDER;
+        boolean isUnchanged = isAlike && isSamePlace;
+        if (kind == Fate.BACK && isTaken(earlier)) {
+            return isWanted(then.path(id), null, earlier) && skip(Fate.DISPUTED, earlier);
+        }
+        if (isUnchanged
+                || (wish.isDeletedOnly() && kind != Fate.BACK)
+                || (seen == null && planned.isReleased(id))
+                || !isWanted(then.path(id), planned.path(id), earlier)) {
+            return false;
+        }
+        // A file that was deleted or moved is more useful with a later version than not at all.
+        if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
+            return skip(Fate.LOST, earlier);
+        }
+        long before = successor.map(RewindSelection::bytes).orElse(0L);
+        count.grow(bytes(earlier) - before);
+        boolean needsContent =
+                successor.filter(now -> now.content().equals(earlier.content())).isEmpty();
+        if (needsContent && earlier.content() instanceof Content.File file) {
+            RelativePath path = then.path(id);
+            needed.accept(kind, file, path == null ? RelativePath.ROOT : path);
+        }
+        return count(kind, id, earlier, seen == null ? then : planned);
+    }
+
+    /// Whether an entry that stays has the path of a deleted one. Only possible if other nodes keep their changes.
+    private boolean isTaken(Entry earlier) {
+        return atPlan.directory(earlier.parent())
+                .map(parent -> planned.child(parent, earlier.name()))
+                .filter(resident -> !isToLeave(resident))
+                .isPresent();
+    }
+
+    private boolean isToLeave(Entry entry) {
+        Entry earlier = then.entry(entry.id());
+        return earlier == null
+                || !earlier.name().equals(entry.name())
+                || !earlier.parent().equals(entry.parent());
+    }
+
+    /// Counts an entry that stays as it is.
+    ///
+    /// @return false
+    private boolean skip(Fate kind, Entry entry) {
+        RelativePath path = planned.path(entry.id());
+        RelativePath shown = path == null ? then.path(entry.id()) : path;
+        count.add(kind, entry.content().isDirectory());
+        count.show(kind, String.valueOf(shown));
+        return false;
+    }
+
+    private boolean isWanted(@Nullable RelativePath earlier, @Nullable RelativePath now, Entry entry) {
+        RelativePath path = earlier == null ? now : earlier;
+        boolean isBelow =
+                (earlier != null && earlier.startsWith(wish.path())) || (now != null && now.startsWith(wish.path()));
+        // The marks are needed for the way back.
+        boolean isMarks =
+                path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
+        return path != null
+                && isBelow
+                && !isMarks
+                && !ignored.test(path, entry.content().isDirectory());
+    }
+
+    /// @param tree in which the entry has the path to show
+    private boolean count(Fate kind, EntryId id, Entry entry, Catalog.View tree) {
+        count.add(kind, entry.content().isDirectory());
+        if (count.wantsPath(kind)) {
+            EntryId top = id;
+            for (Entry above = tree.entry(entry.parent());
+                    above != null && isWhole(kind, above.id());
+                    above = tree.entry(above.parent())) {
+                top = above.id();
+            }
+            String slash = !top.equals(id) || entry.content().isDirectory() ? "/" : "";
+            String to = kind == Fate.MOVED ? slash + " -> " + then.path(id) : "";
+            count.show(kind, tree.path(top) + to + slash);
+        }
+        return true;
+    }
+
+    /// Whether a directory comes back or goes with everything in it.
+    private boolean isWhole(Fate kind, EntryId directory) {
+        return switch (kind) {
+            case BACK ->
+                planned.entry(directory) == null && atPlan.directory(directory).isEmpty();
+            case GONE -> then.entry(directory) == null;
+            case OLDER, MOVED, LOST, DISPUTED -> false;
+        };
+    }
+
+    private static long bytes(Entry entry) {
+        return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
+    }
+}

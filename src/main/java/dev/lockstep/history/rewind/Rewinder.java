@@ -1,0 +1,410 @@
+package dev.lockstep.history.rewind;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.CatalogAsOf;
+import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.index.Codec;
+import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.history.edit.ContentPreparation;
+import dev.lockstep.history.edit.Edits;
+import dev.lockstep.history.edit.Prepared;
+import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.ReadPoint;
+import dev.lockstep.history.rewind.RewindPlan.Fate;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Returns a directory or the whole folder to an earlier moment, by ordinary new revisions. Any thread; blocks.
+///
+/// [CatalogAsOf] rebuilds the earlier tree, as far back as the journal reaches. [RewindSelection] picks the entries
+/// that differ. [Rewind] orders their changes, and [RewindRules] decide each from three trees: the earlier, the
+/// planned and the current one. They are proposed up to 768 at a time, each only if its entry is unchanged.
+///
+/// So a rewind is not atomic, but it can be repeated after an interruption. Entries that others change meanwhile
+/// stay, and so do those whose old content no answering server has. A node runs one rewind at a time.
+public final class Rewinder {
+    /// Names of moments. They do not return to an earlier state with the folder.
+    static final RelativePath MARKS = RelativePath.of(".lockstepmarks");
+
+    /// Changes that wait for their decision at a time. Others can still propose theirs.
+    private static final int STEPS_MAX = 768;
+
+    private static final int STEPS_MIN = 4;
+    /// How long to try again while programs or people change the same files.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration DECISION = Duration.ofSeconds(30);
+    private static final Duration TIME_PER_MEBIBYTE = Duration.ofSeconds(1);
+    private static final long RETRY_MILLIS = 20;
+    private static final long PROGRESS_SECONDS = 5;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final ContentSearch search;
+    private final ContentStore store;
+    private final FolderReplica replica;
+    private final ContentPreparation contents;
+    private final BooleanSupplier readsLastChange;
+    private final Workspace workspace;
+    private final Semaphore running = new Semaphore(1);
+
+    /// @param readsLastChange whether all members can read [dev.lockstep.base.model.Change.Expected#changed] now
+    public Rewinder(
+            Catalog catalog,
+            ReadPoint readPoint,
+            ContentSearch search,
+            FolderReplica replica,
+            Edits edits,
+            BooleanSupplier readsLastChange,
+            Workspace workspace) {
+        this.workspace = workspace;
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.search = search;
+        this.store = edits.store();
+        this.replica = replica;
+        this.contents = edits.contents();
+        this.readsLastChange = readsLastChange;
+    }
+
+    /// @param to the log index to return to
+    /// @param now the log index of the plan that a user has seen: later changes stay; empty for the last one
+    /// @param node returns only entries that this node changed, if no other node changed them later; null for all
+    /// @param keepsNew whether entries that were created since then stay
+    /// @param isDeletedOnly whether only deleted entries come back
+    public record Wish(
+            RelativePath path,
+            long to,
+            OptionalLong now,
+            @Nullable NodeId node,
+            boolean keepsNew,
+            boolean isDeletedOnly) {}
+
+    /// Receives the progress of a rewind.
+    @FunctionalInterface
+    public interface Progress {
+        /// @throws IOException to stop
+        void made(int done, int of) throws IOException;
+    }
+
+    public RewindResult plan(Wish wish) throws IOException, InterruptedException {
+        return with(wish, (past, planned, now, scope) -> {
+            RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
+            LostContents lost = new LostContents(selection.count());
+            AtomicBoolean isAnySelected = new AtomicBoolean();
+            selection.select(_ -> isAnySelected.set(true), lost::add);
+            lost.check();
+            if (!isAnySelected.get() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
+                return new RewindResult.Missing("nothing is known of " + wish.path());
+            }
+            return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
+        });
+    }
+
+    private static boolean isUnknown(RelativePath path, CatalogAsOf past, Catalog.View planned) {
+        return past.view().find(path).isEmpty() && planned.find(path).isEmpty();
+    }
+
+    private static Optional<JournalLine> last(Catalog.View view, long logIndex) {
+        // A commit may have no lines.
+        for (long since = logIndex - 1; since >= Math.max(view.oldestMoment(), logIndex - 100); since--) {
+            List<JournalLine> lines = view.journal(since, 1);
+            if (!lines.isEmpty() && lines.getFirst().logIndex() <= logIndex) {
+                return Optional.of(lines.getLast());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Makes a rewind. Changes that other people make meanwhile stay.
+    ///
+    /// @param person who asked for it, for the journal
+    public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
+        return with(wish, (past, planned, now, scope) -> {
+            RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
+            SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
+            selection.select(entries::add, (_, _, _) -> {});
+            int total = Math.toIntExact(entries.size());
+            return new Run(new Rewind(past.view(), planned, entries, scope), total, person, progress).make(now);
+        });
+    }
+
+    /// Works with the trees of the two moments.
+    @FunctionalInterface
+    private interface Work {
+        RewindResult with(CatalogAsOf past, Catalog.View planned, long now, Workspace.Scope scope)
+                throws IOException, InterruptedException;
+    }
+
+    private RewindResult with(Wish wish, Work work) throws IOException, InterruptedException {
+        if (readPoint.linearizable().isEmpty()) {
+            return new RewindResult.NoQuorum();
+        }
+        if (!running.tryAcquire()) {
+            return new RewindResult.Refused("another rewind is being planned or made on this node: try again");
+        }
+        try {
+            return catalog.walk(view -> {
+                try {
+                    return with(view, wish, work);
+                } catch (IOException | InterruptedException failed) {
+                    throw new Failure(failed);
+                }
+            });
+        } catch (Failure failure) {
+            switch (failure.getCause()) {
+                case InterruptedException interrupted -> throw interrupted;
+                case IOException failed -> throw failed;
+                case null, default -> throw failure;
+            }
+        } finally {
+            running.release();
+        }
+    }
+
+    /// Carries a checked exception out of a reader of the catalog.
+    private static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private Failure(Exception cause) {
+            super(cause);
+        }
+    }
+
+    private RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
+        long now = wish.now().orElse(view.appliedIndex());
+        long oldest = wish.node() == null ? view.oldestMoment() : view.journalSince();
+        if (wish.to() < oldest) {
+            return new RewindResult.Gone(Changes.unknown(oldest));
+        }
+        if (now > view.appliedIndex() || wish.to() > now) {
+            return new RewindResult.Missing("the log has not reached index " + Math.max(now, wish.to()) + " yet");
+        }
+        try (Workspace.Scope scope = workspace.scope()) {
+            Catalog.View planned = now == view.appliedIndex()
+                    ? view
+                    : view.before(now, null, scope).view();
+            return work.with(view.before(wish.to(), wish.node(), scope), planned, now, scope);
+        }
+    }
+
+    // --- contents ---
+
+    /// Finds out which contents no node can send.
+    private final class LostContents {
+        private static final int ASKED_MAX = 1_000;
+
+        private final RewindPlan.Count count;
+        private final List<Needed> needed = new ArrayList<>();
+
+        private record Needed(Fate kind, Content.File content, RelativePath path) {}
+
+        private LostContents(RewindPlan.Count count) {
+            this.count = count;
+        }
+
+        private void add(Fate kind, Content.File content, RelativePath path) throws IOException {
+            needed.add(new Needed(kind, content, path));
+            if (needed.size() >= ASKED_MAX) {
+                check();
+            }
+        }
+
+        private void check() throws IOException {
+            List<Needed> elsewhere = new ArrayList<>();
+            for (Needed one : needed) {
+                if (!store.stands(one.content().digest())) {
+                    elsewhere.add(one);
+                }
+            }
+            needed.clear();
+            if (elsewhere.isEmpty()) {
+                return;
+            }
+            Holders holders = search.holders(
+                    elsewhere.stream().map(one -> one.content().digest()).toList());
+            for (Needed one : elsewhere) {
+                if (holders.of(one.content().digest()).isEmpty()) {
+                    count.lose(one.kind(), one.path().toString());
+                }
+            }
+        }
+    }
+
+    // --- proposals ---
+
+    private final class Run {
+        private final Rewind rewind;
+        private final int total;
+        private final String person;
+        private final Progress progress;
+
+        private Run(Rewind rewind, int total, String person, Progress progress) {
+            this.person = person;
+            this.rewind = rewind;
+            this.total = total;
+            this.progress = progress;
+        }
+
+        private RewindResult make(long now) throws IOException, InterruptedException {
+            ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+            try {
+                propose(threads);
+            } catch (TimeoutException undecided) {
+                return new RewindResult.Interrupted(rewind.settled(), total);
+            } finally {
+                threads.shutdownNow();
+            }
+            catalog.walk(view -> {
+                rewind.leaveRest(view);
+                return true;
+            });
+            return new RewindResult.Made(total - rewind.leftCount(), rewind.leftCount(), rewind.left(), now);
+        }
+
+        private void propose(ExecutorService threads) throws IOException, InterruptedException, TimeoutException {
+            long acceptedNanos = System.nanoTime();
+            int most = STEPS_MAX;
+            while (System.nanoTime() - acceptedNanos < PATIENCE.toNanos()) {
+                int limit = most;
+                List<Rewind.Reversal> next = catalog.walk(view -> rewind.next(view, limit));
+                if (next.isEmpty()) {
+                    return;
+                }
+                int accepted = propose(next, threads);
+                if (accepted > 0) {
+                    acceptedNanos = System.nanoTime();
+                } else {
+                    Thread.sleep(RETRY_MILLIS);
+                }
+                // A busy node takes few changes at a time: do not prepare many in vain.
+                most = accepted < next.size() / 2 ? STEPS_MIN : Math.min(STEPS_MAX, 2 * most);
+                progress.made(rewind.settled(), total);
+            }
+        }
+
+        /// Prepares the small contents first and proposes their changes at once, so that many share an entry of the
+        /// log.
+        ///
+        /// @return the number of accepted proposals
+        private int propose(List<Rewind.Reversal> unsorted, ExecutorService threads)
+                throws IOException, InterruptedException, TimeoutException {
+            List<Rewind.Reversal> steps = unsorted.stream()
+                    .sorted(Comparator.comparing(Rewinder::isLarge))
+                    .toList();
+            List<Content.File> needed = steps.stream()
+                    .flatMap(step -> step.content().stream())
+                    .distinct()
+                    .toList();
+            Map<Digest, Bytes> fetched = await(threads.submit(() -> contents.fetchSmall(needed)));
+            List<Future<Prepared>> prepared = steps.stream()
+                    .map(step -> threads.submit(() -> prepare(step, fetched)))
+                    .toList();
+            for (int i = 0; i < steps.size() && !isLarge(steps.get(i)); i++) {
+                await(prepared.get(i));
+            }
+            List<Future<Optional<Outcome>>> outcomes = new ArrayList<>();
+            for (int i = 0; i < steps.size(); i++) {
+                outcomes.add(propose(steps.get(i), await(prepared.get(i))));
+            }
+            int accepted = 0;
+            for (int i = 0; i < steps.size(); i++) {
+                switch (await(outcomes.get(i)).orElse(null)) {
+                    case Outcome.Accepted _ -> {
+                        rewind.accepted(steps.get(i));
+                        accepted++;
+                    }
+                    case Outcome.Refused(String reason) -> rewind.refused(steps.get(i), reason);
+                    case null -> rewind.again();
+                    case Outcome.Copied _, Outcome.Overruled _ -> rewind.again();
+                }
+            }
+            return accepted;
+        }
+
+        private Prepared prepare(Rewind.Reversal step, Map<Digest, Bytes> fetched)
+                throws IOException, InterruptedException {
+            if (step.content().isEmpty()) {
+                return Prepared.nothing();
+            }
+            Content.File file = step.content().get();
+            Bytes small = fetched.get(file.digest());
+            if (small != null) {
+                return new Prepared.Ready(Optional.of(small));
+            }
+            Duration patience = DECISION.plus(TIME_PER_MEBIBYTE.multipliedBy(file.sizeBytes() >> 20));
+            return contents.prepare(file, step.paths().getFirst(), System.nanoTime() + patience.toNanos());
+        }
+
+        private CompletableFuture<Optional<Outcome>> propose(Rewind.Reversal step, Prepared prepared) {
+            return switch (prepared) {
+                case Prepared.Ready(Optional<Bytes> inline) ->
+                    replica.propose(
+                                    step.paths(),
+                                    readsLastChange.getAsBoolean()
+                                            ? step.change()
+                                            : step.change().byContentOnly(),
+                                    inline,
+                                    person)
+                            .orTimeout(DECISION.toNanos(), TimeUnit.NANOSECONDS);
+                case Prepared.Nowhere _ ->
+                    CompletableFuture.completedFuture(
+                            Optional.of(new Outcome.Refused("no server that answers has its old content")));
+                case Prepared.NotInTime() -> CompletableFuture.failedFuture(new TimeoutException());
+            };
+        }
+
+        /// Reports the progress meanwhile, so that connections do not look idle.
+        private <T> T await(Future<T> result) throws IOException, InterruptedException, TimeoutException {
+            while (true) {
+                try {
+                    return result.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
+                } catch (TimeoutException slow) {
+                    progress.made(rewind.settled(), total);
+                } catch (ExecutionException failed) {
+                    switch (failed.getCause()) {
+                        case TimeoutException undecided -> throw undecided;
+                        case IOException cause -> throw cause;
+                        case null, default -> throw new IOException("a change could not be proposed", failed);
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean isLarge(Rewind.Reversal step) {
+        return step.content()
+                .filter(file -> file.sizeBytes() > Limits.INLINE_BYTES_MAX)
+                .isPresent();
+    }
+}

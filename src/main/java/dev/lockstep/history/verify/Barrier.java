@@ -1,0 +1,364 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.MemberList;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.replication.replica.AwaitedPaths;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.replica.ReplicaStatus;
+import dev.lockstep.replication.watch.FolderWatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// `lockstep sync`: waits until the changes made in this folder are committed, or placed on other nodes. Thread-safe.
+///
+/// 1. The watch is drained. `LocalBarriers` in the control loop waits until all paths reported so far are scanned and
+///    their changes decided. Files that are still open are read now.
+/// 2. A read index is taken from the leader; it includes these commits.
+/// 3. With a [Reach], each member waits until it has placed that index. One that is silent for 2 s is listed as
+///    absent and not waited for, except a server under `--all`. A server that is joining is listed, and not asked.
+///
+/// A file that changes faster than it can be read is listed, and the sync succeeds for the others.
+/// An unreadable file or halted deletions fail the sync. An entry that a member cannot place (no room, open for
+/// writing) fails `--all` at the timeout; `--up` lists it and succeeds. [Gathering] is the opposite direction.
+public final class Barrier {
+    public static final String PLACED = "verify.placed";
+    /// A request [#PLACED] that every member answers at once.
+    static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
+
+    private static final int PATHS_OF_MANY = 3;
+    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+    private static final long CALL_AGAIN_MILLIS = 250;
+    private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(2);
+    /// The third word of a request [#PLACED], whose answer has more lines then: path and reason of each entry that
+    /// the peer cannot place. Without it, as from older builds, the peer waits for these as well.
+    private static final String LISTING = "listing";
+
+    private final NodeId self;
+    private final Consensus consensus;
+    private final FolderReplica replica;
+    private final FolderWatch watcher;
+    private final PeerQuestions questions;
+    private final Predicate<NodeId> isReader;
+
+    /// @param questions addressed to all members with the folder: the servers and the readers
+    public Barrier(
+            NodeId self,
+            Consensus consensus,
+            FolderReplica replica,
+            FolderWatch watcher,
+            PeerQuestions questions,
+            Predicate<NodeId> isReader) {
+        this.isReader = isReader;
+        this.self = self;
+        this.consensus = consensus;
+        this.replica = replica;
+        this.watcher = watcher;
+        this.questions = questions;
+    }
+
+    /// The members that have to place the changes.
+    public enum Reach {
+        NONE,
+        /// `--up`: those that answer, except for entries that their disks refuse.
+        ANSWERING,
+        /// `--all`: every server, and the readers that answer.
+        ALL
+    }
+
+    /// Waits until every change made in this folder before the call is committed, and placed by those members.
+    ///
+    /// @param rescan compare the whole folder first, to find changes whose events were lost
+    public SyncReport sync(Reach reach, boolean rescan, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            Futures.await(watcher.drain(), left(deadline));
+            await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
+            long logIndex = readIndex(deadline);
+            List<String> unsettled = new ArrayList<>();
+            ReplicaStatus status = await(replica.status(), left(deadline));
+            status.unreadable().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
+            if (status.deletionsHalted() != null) {
+                unsettled.add("deletions: " + status.deletionsHalted());
+            }
+            List<NodeId> asked = questions.addressees();
+            Set<NodeId> absent = absent(reach);
+            List<SyncReport.Unplaced> unplaced = new ArrayList<>();
+            if (reach != Reach.NONE) {
+                boolean isListing = reach == Reach.ANSWERING;
+                awaitPeers(questions, logIndex, isListing, absent, deadline, unsettled, unplaced);
+                Bytes own = placed(request(logIndex, isListing, deadline));
+                take(self, own, unsettled, unplaced);
+            }
+            return new SyncReport(
+                    unsettled.isEmpty(),
+                    logIndex,
+                    unsettled,
+                    absent.stream().map(NodeId::value).toList(),
+                    unplaced,
+                    reach == Reach.NONE ? List.of() : joining(self, consensus.members(), asked),
+                    PathProblem.of(status.changing()));
+        } catch (IOException failure) {
+            List<String> unsettled = new ArrayList<>(List.of(String.valueOf(failure.getMessage())));
+            ReplicaStatus status = replica.status().join();
+            status.noRoom().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
+            if (status.isFindingMore()
+                    || status.pending() > status.pendingPaths().size()) {
+                unsettled.add((status.isFindingMore() ? "at least " : "") + status.pending() + " changes are left");
+            }
+            status.pendingPaths().stream()
+                    .limit(status.pending() > status.pendingPaths().size() ? PATHS_OF_MANY : Long.MAX_VALUE)
+                    .forEach(path -> unsettled.add("pending: " + path));
+            return new SyncReport(
+                    false, -1, unsettled, List.of(), List.of(), List.of(), PathProblem.of(status.changing()));
+        }
+    }
+
+    /// The other members with a folder that were not asked. A server that got its vote during the wait is among them.
+    static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
+        return members.all().stream()
+                .filter(member -> !members.witness().equals(Optional.of(member)))
+                .map(Member::node)
+                .filter(node -> !node.equals(self) && !asked.contains(node))
+                .map(NodeId::value)
+                .sorted()
+                .toList();
+    }
+
+    /// Waits for a request to the control loop, and cancels it if the wait ends first, so that the loop drops it.
+    private static <T extends @Nullable Object> T await(CompletableFuture<T> request, Duration timeout)
+            throws IOException, InterruptedException {
+        try {
+            return Futures.await(request, timeout);
+        } finally {
+            request.cancel(false);
+        }
+    }
+
+    /// The barrier in the other direction: for the changes of the other members.
+    public Gathering gathering() {
+        return new Gathering(self, new OwnFolder(), questions);
+    }
+
+    private final class OwnFolder implements Gathering.Folder {
+        @Override
+        public List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline)
+                throws InterruptedException {
+            boolean isPassed = awaitOrCancel(watcher.drain().copy(), deadline)
+                    && awaitOrCancel(
+                            replica.barrier(top, rescan || !watcher.state().isOk()), deadline);
+            List<String> lines =
+                    lines("committed", (isPassed ? replica.skipped(top) : replica.uncommitted(top)).join());
+            return isPassed || !lines.isEmpty() ? lines : List.of(self + " is still scanning its folder");
+        }
+
+        @Override
+        public long readIndex(long deadline) throws IOException, InterruptedException {
+            return Barrier.this.readIndex(deadline);
+        }
+
+        @Override
+        public List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException {
+            if (awaitOrCancel(replica.arrived(top, logIndex), deadline)) {
+                return List.of();
+            }
+            List<String> lines = lines("placed", replica.unplaced(top, logIndex).join());
+            return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
+        }
+
+        private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
+            try {
+                await(step, left(deadline));
+                return true;
+            } catch (IOException late) {
+                return false;
+            }
+        }
+
+        private List<String> lines(String verb, AwaitedPaths arrears) {
+            String start = self + " has not " + verb + " ";
+            List<String> lines = new ArrayList<>();
+            for (Problem one : arrears.some()) {
+                lines.add(start
+                        + one.path()
+                        + one.reason().lines().findFirst().map(": "::concat).orElse(""));
+            }
+            if (arrears.count() > lines.size()) {
+                lines.add(start + (arrears.count() - lines.size()) + " more");
+            }
+            return lines;
+        }
+    }
+
+    /// Retries until a leader answers: there is none right after a start and during an election.
+    private long readIndex(long deadline) throws IOException, InterruptedException {
+        try {
+            return Polling.every(ASK_AGAIN)
+                    .atMost(left(deadline))
+                    .retry(() -> Futures.await(consensus.readIndex(), left(deadline)));
+        } catch (IOException unanswered) {
+            throw new IOException("no majority of the nodes answers", unanswered);
+        }
+    }
+
+    static Duration left(long deadline) {
+        return Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
+    }
+
+    /// The other members that do not answer and are not waited for.
+    private Set<NodeId> absent(Reach reach) throws InterruptedException {
+        Set<NodeId> absent = new TreeSet<>(questions.addressees());
+        absent.removeIf(
+                peer -> peer.equals(self) || reach == Reach.NONE || (reach == Reach.ALL && !isReader.test(peer)));
+        if (!absent.isEmpty()) {
+            absent.removeAll(
+                    questions.answers(PLACED, SIGN_OF_LIFE, SIGN_OF_LIFE_MAX).keySet());
+        }
+        return absent;
+    }
+
+    private static Bytes request(long logIndex, boolean isListing, long deadline) {
+        return Bytes.utf8(logIndex + " " + left(deadline).toMillis() + (isListing ? " " + LISTING : ""));
+    }
+
+    /// @param absent    members that are asked like the others, but whose answers are not waited for
+    /// @param unsettled gains a line for each other member that lacks commits up to `logIndex` in the end
+    /// @param unplaced  gains the entries that were not waited for
+    static void awaitPeers(
+            PeerQuestions questions,
+            long logIndex,
+            boolean isListing,
+            Set<NodeId> absent,
+            long deadline,
+            List<String> unsettled,
+            List<SyncReport.Unplaced> unplaced)
+            throws InterruptedException {
+        Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(
+                PLACED, request(logIndex, isListing, deadline), left(deadline).plusSeconds(1));
+        asked.keySet().removeAll(absent);
+        for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
+            try {
+                Bytes answer = answer(questions, one.getKey(), one.getValue(), logIndex, isListing, deadline);
+                take(one.getKey(), answer, unsettled, unplaced);
+            } catch (IOException unreachable) {
+                unsettled.add(one.getKey() + " cannot be reached: " + unreachable.getMessage());
+            }
+        }
+    }
+
+    private static void take(NodeId node, Bytes answer, List<String> unsettled, List<SyncReport.Unplaced> unplaced) {
+        List<String> lines = answer.toUtf8().lines().toList();
+        if (!lines.isEmpty() && !lines.getFirst().isEmpty()) {
+            unsettled.add(lines.getFirst());
+        }
+        for (String line : lines.subList(Math.min(1, lines.size()), lines.size())) {
+            String[] words = line.split("\t", 2);
+            unplaced.add(new SyncReport.Unplaced(node.value(), words[0], words[words.length - 1]));
+        }
+    }
+
+    /// Calls a member again until the deadline if it cannot be reached: it may be starting.
+    private static Bytes answer(
+            PeerQuestions questions,
+            NodeId peer,
+            CompletableFuture<Bytes> first,
+            long logIndex,
+            boolean isListing,
+            long deadline)
+            throws IOException, InterruptedException {
+        CompletableFuture<Bytes> answer = first;
+        while (true) {
+            try {
+                return Futures.await(answer, left(deadline).plusSeconds(1));
+            } catch (IOException unreachable) {
+                if (left(deadline).toMillis() <= CALL_AGAIN_MILLIS) {
+                    throw unreachable;
+                }
+                Thread.sleep(CALL_AGAIN_MILLIS);
+                answer = questions.call(
+                        peer,
+                        PLACED,
+                        request(logIndex, isListing, deadline),
+                        left(deadline).plusSeconds(1));
+            }
+        }
+    }
+
+    /// Answers the request [#PLACED] of a peer.
+    public Bytes placed(Bytes request) throws InterruptedException {
+        String[] words = request.toUtf8().split(" ");
+        long logIndex = Long.parseLong(words[0]);
+        Duration timeout = Duration.ofMillis(Long.parseLong(words[1]));
+        if (words.length < 3 || !words[2].equals(LISTING)) {
+            return Bytes.utf8(awaitPlaced(logIndex, timeout).orElse(""));
+        }
+        PlacedResult placement = awaitPlaceable(logIndex, Set.of(), timeout);
+        StringBuilder answer = new StringBuilder(placement.late().orElse(""));
+        placement
+                .unplaced()
+                .forEach(one -> answer.append('\n')
+                        .append(one.path())
+                        .append('\t')
+                        .append(one.reason().lines().findFirst().orElse("")));
+        return Bytes.utf8(answer.toString());
+    }
+
+    /// Waits for every entry, also for those that this node cannot place at present.
+    ///
+    /// @return the reason why the folder lacks commits up to `logIndex`; empty once all are placed
+    public Optional<String> awaitPlaced(long logIndex, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        PlacedResult placement = Polling.every(ASK_AGAIN)
+                .atMost(timeout)
+                .poll(
+                        () -> awaitPlaceable(logIndex, Set.of(), left(deadline)),
+                        one -> one.late().isPresent() || one.unplaced().isEmpty());
+        return placement
+                .late()
+                .or(() -> placement.unplaced().stream()
+                        .findFirst()
+                        .map(first -> self + " cannot place " + first.path() + ": " + first.reason()));
+    }
+
+    /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot place.
+    ///
+    /// @param entries whose commits are waited for; empty for all
+    public PlacedResult awaitPlaceable(long logIndex, Set<EntryId> entries, Duration timeout)
+            throws InterruptedException {
+
+        try {
+            return new PlacedResult(Optional.empty(), await(replica.placed(logIndex, entries), timeout));
+        } catch (IOException late) {
+
+            ReplicaStatus status = replica.status().join();
+            return new PlacedResult(
+                    status.placedIndex() >= logIndex ? Optional.empty() : Optional.of(late(status, logIndex)),
+                    List.of());
+        }
+    }
+
+    private String late(ReplicaStatus status, long logIndex) {
+        return self + " has placed up to " + status.placedIndex() + " of " + logIndex
+                + status.unplaceable().stream()
+                        .findFirst()
+                        .map(problem -> ": " + problem.path() + ": " + problem.reason())
+                        .orElse("");
+    }
+}

@@ -1,0 +1,130 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.members.PeerQuestions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Makes every node read all its files again, and collects the progress. Thread-safe.
+public final class DeepVerify {
+    public static final String DEEP = "verify.deep";
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final String START = "start";
+    private static final String LOOK = "look";
+
+    private final NodeId self;
+    private final Scrub scrub;
+    private final Consumer<Throwable> failed;
+    private final PeerQuestions questions;
+
+    /// @param failed receives a defect that ends the reading
+    public DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Consumer<Throwable> failed) {
+        this.self = self;
+        this.scrub = scrub;
+        this.failed = failed;
+        this.questions = questions;
+    }
+
+    /// Starts on every reachable node that is not reading already.
+    void start() throws InterruptedException {
+        scrub.start(failed);
+        var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
+    }
+
+    /// @return the state of every member that answers, once all have finished or the timeout has passed
+    List<DeepState> await(Duration timeout) throws InterruptedException {
+        return Polling.every(LOOK_EVERY)
+                .atMost(timeout)
+                .poll(this::states, states -> states.stream().noneMatch(DeepState::running));
+    }
+
+    private List<DeepState> states() throws InterruptedException {
+        List<DeepState> states = new ArrayList<>(List.of(own()));
+        for (Map.Entry<NodeId, Bytes> answer :
+                questions.answers(DEEP, Bytes.utf8(LOOK), ASK_TIMEOUT).entrySet()) {
+            try {
+                states.add(decode(answer.getKey(), answer.getValue()));
+            } catch (IOException | RuntimeException strange) {
+                states.add(unknown(answer.getKey(), String.valueOf(strange.getMessage())));
+            }
+        }
+        return states;
+    }
+
+    private static DeepState unknown(NodeId node, String reason) {
+        List<PathProblem> problem = List.of(new PathProblem("", reason));
+        return new DeepState(node.value(), false, 0, 0, 0, List.of(), problem, false);
+    }
+
+    /// Answers a request of a peer.
+    public Bytes serve(Bytes request) {
+        if (request.toUtf8().equals(START)) {
+            scrub.start(failed);
+        }
+        return encode(own());
+    }
+
+    private DeepState own() {
+        Scrub.Progress now = scrub.progress();
+        return new DeepState(
+                self.value(),
+                now.isRunning(),
+                now.files(),
+                now.filesTotal(),
+                now.bytes(),
+                PathProblem.of(now.damaged()),
+                PathProblem.of(now.unreadable()),
+                now.isAllRepaired() && now.unreadable().isEmpty());
+    }
+
+    /// A line of numbers, then a line for each file: path, tab, reason.
+    static Bytes encode(DeepState state) {
+        StringBuilder text = new StringBuilder();
+        text.append(state.running())
+                .append(' ')
+                .append(state.files())
+                .append(' ')
+                .append(state.filesTotal());
+        text.append(' ').append(state.bytes()).append(' ').append(state.good());
+        state.damaged()
+                .forEach(one ->
+                        text.append("\nd").append(one.path()).append('\t').append(one.reason()));
+        state.unreadable()
+                .forEach(one ->
+                        text.append("\nu").append(one.path()).append('\t').append(one.reason()));
+        return Bytes.utf8(text.toString());
+    }
+
+    static DeepState decode(NodeId node, Bytes bytes) throws IOException {
+        List<String> lines = bytes.toUtf8().lines().toList();
+        String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
+        if (words.length != 5) {
+            throw new IOException("not an answer");
+        }
+        return new DeepState(
+                node.value(),
+                Boolean.parseBoolean(words[0]),
+                Long.parseLong(words[1]),
+                Long.parseLong(words[2]),
+                Long.parseLong(words[3]),
+                problems(lines, 'd'),
+                problems(lines, 'u'),
+                Boolean.parseBoolean(words[4]));
+    }
+
+    private static List<PathProblem> problems(List<String> lines, char kind) {
+        return lines.stream()
+                .skip(1)
+                .filter(line -> line.charAt(0) == kind && line.indexOf('\t') > 0)
+                .map(line ->
+                        new PathProblem(line.substring(1, line.indexOf('\t')), line.substring(line.indexOf('\t') + 1)))
+                .toList();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Walks through the files of the folder index, with one page of them in memory. It ends at the file that was the
+/// last one when it was opened, so that a folder that keeps growing cannot prolong it indefinitely. One thread.
+final class FileCursor {
+    static final int PAGE_RECORDS = 512;
+
+    private final FolderIndex index;
+    private final Deque<Inode> page = new ArrayDeque<>();
+    private final Inode last;
+    private final long total;
+    private Inode position;
+
+    /// Reads the records once, to count the files.
+    ///
+    /// @param after the last file of an earlier cursor; [Inode#ROOT] to start with the first file
+    FileCursor(FolderIndex index, Inode after) {
+        this.index = index;
+        this.position = after;
+        Inode seen = after;
+        long files = 0;
+        List<IndexRecord> records = index.recordsBetween(seen, null, PAGE_RECORDS);
+        while (!records.isEmpty()) {
+            files += files(records).size();
+            seen = records.getLast().inode();
+            records = index.recordsBetween(seen, null, PAGE_RECORDS);
+        }
+        this.last = seen;
+        this.total = files;
+    }
+
+    /// The number of files when the cursor was opened.
+    long total() {
+        return total;
+    }
+
+    /// @return null at the end
+    @Nullable
+    Inode next() {
+        while (page.isEmpty() && !position.equals(last)) {
+            List<IndexRecord> records = index.recordsBetween(position, last, PAGE_RECORDS);
+            page.addAll(files(records));
+            position = records.isEmpty() ? last : records.getLast().inode();
+        }
+        return page.pollFirst();
+    }
+
+    private static List<Inode> files(List<IndexRecord> records) {
+        return records.stream()
+                .filter(record -> record.content() instanceof Content.File)
+                .map(IndexRecord::inode)
+                .toList();
+    }
+}

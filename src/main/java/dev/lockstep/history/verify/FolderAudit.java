@@ -1,0 +1,175 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.TreeDigest;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Compares catalog, folder index and disk of one node. Read-only. Any thread.
+public final class FolderAudit {
+    private static final int DIFFERENCES_MAX = 200;
+    private static final int COMPARISONS_MAX = 3;
+    private static final int PAGE_ENTRIES = 512;
+
+    private final NodeId node;
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final FolderRoot root;
+
+    public FolderAudit(NodeId node, Catalog catalog, FolderIndex index, FolderRoot root) {
+        this.node = node;
+        this.catalog = catalog;
+        this.index = index;
+        this.root = root;
+    }
+
+    /// Commits that are still being placed look like differences, so the comparison is repeated while new commits
+    /// arrive.
+    public TreeState tree() {
+        TreeState tree = compare();
+        for (int again = 1; again < COMPARISONS_MAX && hasMovedOn(tree); again++) {
+            tree = compare();
+        }
+        return tree;
+    }
+
+    private boolean hasMovedOn(TreeState tree) {
+        return !tree.differences().isEmpty() && catalog.appliedIndex() > tree.index();
+    }
+
+    private TreeState compare() {
+        return catalog.walk(view -> {
+            List<String> differences = new ArrayList<>();
+            List<Entry> page = view.entriesAfter(EntryId.ROOT, PAGE_ENTRIES);
+            while (!page.isEmpty() && differences.size() < DIFFERENCES_MAX) {
+                compare(view, page, differences);
+                page = view.entriesAfter(page.getLast().id(), PAGE_ENTRIES);
+            }
+            TreeDigest folder = new TreeDigest();
+            index.forEach(record -> folder.add(entry(record)));
+            // With equal digests the index has no other records than those of the entries.
+            if (!folder.toDigest().equals(view.digest())) {
+                index.forEach(record -> compare(view, record, differences));
+            }
+            return new TreeState(
+                    node.value(),
+                    view.appliedIndex(),
+                    view.digest().toString(),
+                    folder.toDigest().toString(),
+                    view.entries(),
+                    differences);
+        });
+    }
+
+    /// The entries of one page have few directories, whose paths are looked up once.
+    private void compare(Catalog.View view, List<Entry> page, List<String> differences) {
+        Map<EntryId, IndexRecord> records =
+                index.mains(page.stream().map(Entry::id).toList());
+        Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
+        try (var _ = root.stay()) {
+            for (Entry want : page) {
+                RelativePath path = directories
+                        .computeIfAbsent(want.parent(), parent -> Optional.ofNullable(view.path(parent)))
+                        .map(directory -> directory.child(want.name()))
+                        .orElse(null);
+                IndexRecord have = records.get(want.id());
+                // The record may have moved to another file while the page was read.
+                compare(want, have == null ? index.main(want.id()) : have, path, differences);
+            }
+        }
+    }
+
+    private void compare(Catalog.View view, IndexRecord record, List<String> differences) {
+        if (differences.size() >= DIFFERENCES_MAX) {
+            return;
+        }
+        if (view.entry(record.id()) == null) {
+            add(differences, index.path(record), "is here, was deleted");
+        } else if (isSurplus(record)) {
+            add(differences, index.path(record), "is here twice");
+        }
+    }
+
+    /// Whether another file of this folder holds the same entry. That passes within moments, unless a fault is the
+    /// cause.
+    private boolean isSurplus(IndexRecord record) {
+        IndexRecord main = index.main(record.id());
+        return main != null && !main.inode().equals(record.inode());
+    }
+
+    private Entry entry(IndexRecord record) {
+        return new Entry(
+                record.id(),
+                parent(record),
+                record.diskName().name(),
+                record.content(),
+                record.attributes(),
+                record.revision(),
+                record.revision(),
+                false);
+    }
+
+    private EntryId parent(IndexRecord record) {
+        IndexRecord directory = index.record(record.diskName().directory());
+        return directory == null ? EntryId.ROOT : directory.id();
+    }
+
+    private void compare(
+            Entry want, @Nullable IndexRecord have, @Nullable RelativePath path, List<String> differences) {
+        if (have == null) {
+            add(differences, path, "is missing here");
+        } else if (!have.content().equals(want.content())) {
+            add(differences, path, "has an older content here");
+        } else if (!parent(have).equals(want.parent())
+                || !have.diskName().name().equals(want.name())) {
+            add(differences, path, "has another name here");
+        } else if (!have.attributes().equals(want.attributes())) {
+            add(differences, path, "has another mode, time or owner here");
+        } else if (path != null) {
+            compareWithDisk(have, path, differences);
+        }
+    }
+
+    private void compareWithDisk(IndexRecord have, RelativePath path, List<String> differences) {
+        try {
+            Stamp now = root.stat(path);
+            if (now == null) {
+                add(differences, path, "is missing on disk");
+            } else if (!have.content().isDirectory() && !now.isUnchangedSince(have.stamp())) {
+                add(differences, path, "was changed on disk");
+            }
+        } catch (IOException unreadable) {
+            add(differences, path, "cannot be read: " + unreadable.getMessage());
+        }
+    }
+
+    private static void add(List<String> differences, @Nullable RelativePath path, String what) {
+        if (differences.size() < DIFFERENCES_MAX) {
+            differences.add((path == null ? "?" : path.toString()) + " " + what);
+        }
+    }
+
+    /// For a witness. Servers of older builds compare it like any other member.
+    public TreeState catalogOnly() {
+        return catalog.read(view -> new TreeState(
+                node.value(),
+                view.appliedIndex(),
+                view.digest().toString(),
+                view.digest().toString(),
+                view.entries(),
+                List.of()));
+    }
+}

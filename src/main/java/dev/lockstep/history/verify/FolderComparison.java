@@ -1,0 +1,131 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.members.PeerQuestions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// Compares the catalogs and folders of all members. Thread-safe.
+public final class FolderComparison {
+    public static final String TREE = "verify.tree";
+    private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
+    /// A peer has this much more time for each entry of the catalog: 17 minutes for a million.
+    private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
+
+    private final Barrier barrier;
+    private final Supplier<TreeState> audit;
+    private final LongSupplier entries;
+    private final DeepVerify deepVerify;
+    private final PeerQuestions questions;
+
+    /// @param entries the number of entries in the catalog
+    public FolderComparison(
+            Barrier barrier,
+            Supplier<TreeState> audit,
+            LongSupplier entries,
+            DeepVerify deepVerify,
+            PeerQuestions questions) {
+        this.barrier = barrier;
+        this.audit = audit;
+        this.entries = entries;
+        this.deepVerify = deepVerify;
+        this.questions = questions;
+    }
+
+    /// This node's tree.
+    public TreeState here() {
+        return audit.get();
+    }
+
+    /// All members compare their folders at the same time.
+    ///
+    /// @param timeout for the changes that are under way; the comparison takes as long as the folder requires
+    public VerifyReport verify(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long logIndex =
+                Math.max(0, barrier.sync(Barrier.Reach.ALL, true, timeout).index());
+        barrier.awaitPlaced(logIndex, Barrier.left(deadline));
+        Bytes request = Bytes.utf8(logIndex + " " + timeout.toMillis());
+        Duration patience = timeout.plusSeconds(1).plus(TIME_PER_ENTRY.multipliedBy(entries.getAsLong()));
+        Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, patience);
+        TreeState here = audit.get();
+        List<TreeState> trees = new ArrayList<>(List.of(here));
+        List<String> unreached = new ArrayList<>();
+        for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
+            try {
+                trees.add(decode(Futures.get(one.getValue())));
+            } catch (IOException unreachable) {
+                unreached.add(one.getKey() + ": " + unreachable.getMessage());
+            }
+        }
+        boolean isSame = unreached.isEmpty()
+                && trees.stream()
+                        .allMatch(tree -> tree.differences().isEmpty()
+                                && tree.catalogDigest().equals(here.catalogDigest())
+                                && tree.folderDigest().equals(tree.catalogDigest()));
+        return new VerifyReport(isSame, trees, unreached, List.of());
+    }
+
+    /// Makes every member read all its files again, then compares the members.
+    ///
+    /// @param isNew start a new run instead of waiting for the current one
+    /// @return the progress so far if a member has not finished in time; call again
+    public VerifyReport verifyDeep(boolean isNew, Duration timeout) throws InterruptedException {
+        if (isNew) {
+            deepVerify.start();
+        }
+        List<DeepState> states = deepVerify.await(timeout);
+        if (states.stream().anyMatch(DeepState::running)) {
+            return new VerifyReport(false, List.of(), List.of(), states);
+        }
+        boolean isGood = states.stream().allMatch(DeepState::good)
+                && states.size() >= questions.addressees().size();
+        // Do not wait long here for a damaged file whose intact copy is still missing.
+        VerifyReport compared = verify(isGood ? COMPARE_TIMEOUT : COMPARE_DAMAGED_TIMEOUT);
+        return new VerifyReport(compared.same() && isGood, compared.trees(), compared.unreached(), states);
+    }
+
+    /// Answers the request [#TREE] of a peer.
+    public Bytes tree(Bytes request) throws InterruptedException {
+        String[] words = request.toUtf8().split(" ");
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1]));
+        SyncReport report = barrier.sync(Barrier.Reach.NONE, true, Barrier.left(deadline));
+        barrier.awaitPlaced(Long.parseLong(words[0]), Barrier.left(deadline));
+        return encode(audit.get(), report.done() ? List.of() : report.unsettled());
+    }
+
+    /// One line of numbers, then one line per difference.
+    private static Bytes encode(TreeState tree, List<String> unsettled) {
+        StringBuilder text = new StringBuilder();
+        text.append(tree.node()).append(' ').append(tree.index()).append(' ').append(tree.catalogDigest());
+        text.append(' ').append(tree.folderDigest()).append(' ').append(tree.entries());
+        tree.differences().forEach(line -> text.append('\n').append(line));
+        unsettled.forEach(line -> text.append('\n').append(line));
+        return Bytes.utf8(text.toString());
+    }
+
+    private static TreeState decode(Bytes bytes) throws IOException {
+        List<String> lines = bytes.toUtf8().lines().toList();
+        String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
+        if (words.length != 5) {
+            throw new IOException("not a tree");
+        }
+        return new TreeState(
+                words[0],
+                Long.parseLong(words[1]),
+                words[2],
+                words[3],
+                Long.parseLong(words[4]),
+                lines.subList(1, lines.size()));
+    }
+}

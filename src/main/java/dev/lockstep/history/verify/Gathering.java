@@ -1,0 +1,174 @@
+package dev.lockstep.history.verify;
+
+import static dev.lockstep.history.verify.Barrier.left;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.members.PeerQuestions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/// `lockstep sync --from-all`, the opposite direction of [Barrier]: waits until this folder has all that the other
+/// members have saved below a path. First each member that answers within 5 s commits its changes there. A read index
+/// that is taken afterwards includes these commits, and this node places them. Thread-safe.
+public final class Gathering {
+    public static final String COMMITTED = "verify.committed";
+
+    /// Longer than for `sync --up`: the files of a slow member that counts as absent are missing afterwards.
+    private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
+    /// For the answer of a member that has waited until the deadline.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration CALL_AGAIN = Duration.ofMillis(250);
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final NodeId self;
+    private final Folder folder;
+    private final PeerQuestions questions;
+
+    /// The steps on this node. A wait returns the reasons why it has not ended by the deadline, a line each.
+    interface Folder {
+        List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline) throws InterruptedException;
+
+        long readIndex(long deadline) throws IOException, InterruptedException;
+
+        List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException;
+    }
+
+    /// @param questions their `voters()` are all members with the folder: the servers, and the readers too
+    Gathering(NodeId self, Folder folder, PeerQuestions questions) {
+        this.self = self;
+        this.folder = folder;
+        this.questions = questions;
+    }
+
+    private record Order(RelativePath top, boolean rescan, long deadline) {
+        static Order decode(Bytes request) {
+            String[] words = request.toUtf8().split(" ", 3);
+            return new Order(
+                    RelativePath.of(Bytes.wrap(HEX.parseHex(words[2]))),
+                    Boolean.parseBoolean(words[1]),
+                    System.nanoTime()
+                            + Duration.ofMillis(Long.parseLong(words[0])).toNanos());
+        }
+
+        Bytes encode() {
+            return Bytes.utf8(left(deadline).toMillis() + " " + rescan + " "
+                    + HEX.formatHex(top.toBytes().unsafeArray()));
+        }
+    }
+
+    /// @param rescan  each member compares its whole folder first, to find changes without events
+    /// @param timeout counts from when it is known which members answer
+    public GatherReport gather(RelativePath top, boolean rescan, Duration timeout) throws InterruptedException {
+        Set<NodeId> answering = questions
+                .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
+                .keySet();
+        Set<NodeId> absent = new TreeSet<>(questions.addressees());
+        absent.removeIf(member -> member.equals(self) || answering.contains(member));
+
+        Order order = new Order(top, rescan, System.nanoTime() + timeout.toNanos());
+        Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
+        answering.forEach(peer -> asked.put(peer, ask(peer, order)));
+        List<String> unsettled = new ArrayList<>(folder.awaitCommitted(top, rescan, order.deadline()));
+        List<String> older = new ArrayList<>();
+        for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
+            unsettled.addAll(answer(one.getKey(), one.getValue(), order, older));
+        }
+
+        long logIndex = -1;
+        if (unsettled.isEmpty()) {
+            try {
+                logIndex = folder.readIndex(order.deadline());
+                unsettled.addAll(folder.awaitArrived(top, logIndex, order.deadline()));
+            } catch (IOException noMajority) {
+                unsettled.add(String.valueOf(noMajority.getMessage()));
+            }
+        }
+        return new GatherReport(
+                unsettled.isEmpty(),
+                logIndex,
+                unsettled,
+                absent.stream().map(NodeId::value).toList(),
+                older);
+    }
+
+    /// Answers the request [#COMMITTED] of a peer.
+    public Bytes committed(Bytes request) throws InterruptedException {
+        Order order = Order.decode(request);
+        return Bytes.utf8(String.join("\n", folder.awaitCommitted(order.top(), order.rescan(), order.deadline())));
+    }
+
+    private CompletableFuture<Bytes> ask(NodeId peer, Order order) {
+        return questions.call(
+                peer, COMMITTED, order.encode(), left(order.deadline()).plus(ANSWER_MAX));
+    }
+
+    /// A member that has answered may have changes, so it is called again until the deadline: it may be restarting.
+    ///
+    /// @param older gains the member if it lacks the call
+    private List<String> answer(NodeId peer, CompletableFuture<Bytes> first, Order order, List<String> older)
+            throws InterruptedException {
+        for (CompletableFuture<Bytes> answer = first; ; answer = ask(peer, order)) {
+            try {
+                return Futures.await(answer, left(order.deadline()).plus(ANSWER_MAX))
+                        .toUtf8()
+                        .lines()
+                        .toList();
+            } catch (IOException failed) {
+                if (String.valueOf(failed.getMessage()).contains("no such call: " + COMMITTED)) {
+                    older.add(peer.value());
+                    return awaitIdle(peer, order.deadline());
+                }
+                if (!pause(order.deadline())) {
+                    return List.of(silent(peer, failed));
+                }
+            }
+        }
+    }
+
+    /// An older build only reports how many changes of its whole folder are uncommitted. It must report none twice in a
+    /// row, because its first report may be ahead of the events of the last write.
+    private List<String> awaitIdle(NodeId peer, long deadline) throws InterruptedException {
+        String waiting = peer + " runs an older build, and needs a longer timeout";
+        boolean wasIdle = false;
+        do {
+            boolean isIdle = false;
+            try {
+                isIdle = questions.hasCommittedAll(peer, ANSWER_MAX);
+                if (!isIdle) {
+                    waiting = peer + " runs an older build, and has uncommitted changes somewhere in its folder";
+                }
+            } catch (IOException failed) {
+                waiting = silent(peer, failed);
+            }
+            if (isIdle && wasIdle) {
+                return List.of();
+            }
+            wasIdle = isIdle;
+        } while (pause(deadline));
+        return List.of(waiting);
+    }
+
+    private static String silent(NodeId peer, IOException failure) {
+        return peer + " has stopped answering: " + failure.getMessage();
+    }
+
+    /// @return false if the deadline has passed
+    private static boolean pause(long deadline) throws InterruptedException {
+        if (System.nanoTime() - deadline >= 0) {
+            return false;
+        }
+        Thread.sleep(CALL_AGAIN);
+        return true;
+    }
+}

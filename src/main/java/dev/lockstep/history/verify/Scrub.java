@@ -1,0 +1,239 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Defect;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads every file of the folder from the disk and compares it with its revision. If the bytes differ although
+/// nothing has written to the file, it is damaged: it is restored from this node's stored contents or from a peer,
+/// and the damaged bytes are kept in the history under their own digest. Runs one at a time, on its own thread;
+/// all methods are thread-safe. Its memory does not depend on the number of files.
+public final class Scrub implements AutoCloseable {
+    static final int BUFFER_BYTES = 1 << 16;
+    private static final int LISTED_MAX = 200;
+    private static final Duration REPAIR_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    static final String REPAIRED = "was damaged on disk, placed again";
+    private static final Logger log = LoggerFactory.getLogger(Scrub.class);
+
+    private final FolderIndex index;
+    private final FolderRoot root;
+    private final BiConsumer<IndexRecord, Content.File> repair;
+    private final LongConsumer pace;
+    private final AtomicLong filesRead = new AtomicLong();
+    private final AtomicLong bytesRead = new AtomicLong();
+    private final List<Found> found = new ArrayList<>();
+    private final List<Problem> unreadable = new ArrayList<>();
+    private volatile long filesTotal;
+    private volatile @Nullable Thread running;
+    private volatile boolean isClosed;
+
+    private record Found(IndexRecord record, Digest damaged, RelativePath path) {}
+
+    /// The progress of a run, or the result of the last one.
+    ///
+    /// @param files      number of files read so far, of `filesTotal`
+    /// @param damaged    damaged files, and the result of their repair
+    /// @param unreadable files that could not be read to the end
+    public record Progress(
+            boolean isRunning,
+            long files,
+            long filesTotal,
+            long bytes,
+            List<Problem> damaged,
+            List<Problem> unreadable,
+            boolean isAllRepaired) {
+        public Progress {
+            damaged = List.copyOf(damaged);
+            unreadable = List.copyOf(unreadable);
+        }
+    }
+
+    /// @param repair restores a file, given its damaged content
+    public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair) {
+        this(index, root, repair, _ -> {});
+    }
+
+    /// @param pace receives the number of bytes after each read, and can wait
+    public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair, LongConsumer pace) {
+        this.index = index;
+        this.root = root;
+        this.repair = repair;
+        this.pace = pace;
+    }
+
+    /// Starts a run unless one is in progress.
+    ///
+    /// @param failed receives a defect, since a run that ended early would pass for one that found nothing
+    public synchronized void start(Consumer<Throwable> failed) {
+        Thread before = running;
+        if (before != null && before.isAlive()) {
+            return;
+        }
+        forget();
+        running = Thread.ofPlatform()
+                .name("scrub")
+                .daemon(true)
+                .uncaughtExceptionHandler((thread, defect) -> {
+                    if (!isClosed) {
+                        failed.accept(new Defect(thread, defect));
+                    }
+                })
+                .start(this::run);
+    }
+
+    /// Begins anew without the results so far.
+    synchronized void forget() {
+        filesRead.set(0);
+        bytesRead.set(0);
+        found.clear();
+        unreadable.clear();
+    }
+
+    public synchronized Progress progress() {
+        Thread now = running;
+        List<Problem> damaged = new ArrayList<>();
+        boolean isAllRepaired = true;
+        for (Found one : found) {
+            IndexRecord held = index.main(one.record().id());
+            boolean isRepaired = held == null
+                    || (!(held.inode().equals(one.record().inode())
+                                    && held.revision().equals(one.record().revision()))
+                            && !(held.content() instanceof Content.File file
+                                    && file.digest().equals(one.damaged())));
+            isAllRepaired &= isRepaired;
+            damaged.add(new Problem(one.path(), isRepaired ? REPAIRED : "is damaged on disk, waits for a good copy"));
+        }
+        return new Progress(
+                now != null && now.isAlive(),
+                filesRead.get(),
+                filesTotal,
+                bytesRead.get(),
+                damaged,
+                unreadable,
+                isAllRepaired);
+    }
+
+    private void run() {
+        FileCursor files = filesAfter(Inode.ROOT);
+        filesTotal = files.total();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        for (Inode file = files.next(); file != null; file = files.next()) {
+            if (isClosed) {
+                return;
+            }
+            check(file, buffer);
+            filesRead.incrementAndGet();
+        }
+        // Files may have been created or deleted meanwhile.
+        filesTotal = filesRead.get();
+        awaitRepair();
+    }
+
+    FileCursor filesAfter(Inode after) {
+        return new FileCursor(index, after);
+    }
+
+    /// Reads one file, and repairs it if it is damaged.
+    void check(Inode inode, ByteBuffer buffer) {
+        IndexRecord record = index.record(inode);
+        RelativePath path = record == null ? null : index.path(record);
+        if (record == null || path == null || !(record.content() instanceof Content.File file)) {
+            return;
+        }
+        try {
+            Digest now = digestIfUntouched(path, record.stamp(), buffer);
+            if (now != null && !now.equals(file.digest()) && record.equals(index.record(inode))) {
+                damaged(record, path, now);
+            }
+        } catch (FolderException refused) {
+            if (refused.errno() != Errno.NOT_FOUND) {
+                cannotRead(path, refused);
+            }
+        } catch (IOException refused) {
+            cannotRead(path, refused);
+        }
+    }
+
+    /// @return null if the file was written to since it was recorded, so that the next scan handles it
+    private @Nullable Digest digestIfUntouched(RelativePath path, Stamp stamp, ByteBuffer buffer) throws IOException {
+        try (FileHandle file = root.openRead(path)) {
+            if (!file.stamp().isUnchangedSince(stamp)) {
+                return null;
+            }
+            file.forgetCached();
+            MessageDigest digester = Digest.digester();
+            long at = 0;
+            for (int got = file.read(buffer.clear(), at); got > 0 && !isClosed; got = file.read(buffer.clear(), at)) {
+                digester.update(buffer.flip());
+                at += got;
+                bytesRead.addAndGet(got);
+                pace.accept(got);
+            }
+            file.forgetCached();
+            return !isClosed && file.stamp().isUnchangedSince(stamp) ? Digest.finish(digester) : null;
+        }
+    }
+
+    private void damaged(IndexRecord record, RelativePath path, Digest now) {
+        log.atWarn()
+                .addKeyValue("path", path)
+                .addKeyValue("digest", now)
+                .log("a file is damaged on disk; it will be restored");
+        synchronized (this) {
+            if (found.size() < LISTED_MAX) {
+                found.add(new Found(record, now, path));
+            }
+        }
+        repair.accept(record, new Content.File(now, record.stamp().sizeBytes()));
+    }
+
+    private synchronized void cannotRead(RelativePath path, IOException refused) {
+        if (unreadable.size() < LISTED_MAX) {
+            unreadable.add(new Problem(path, String.valueOf(refused.getMessage())));
+        }
+    }
+
+    private void awaitRepair() {
+        try {
+            Polling.every(LOOK_EVERY)
+                    .atMost(REPAIR_PATIENCE)
+                    .until(() -> isClosed || progress().isAllRepaired());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,275 @@
+package dev.lockstep.history.verify;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.index.Inode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The background scrub of this node. Once a day it compares the folder with the catalog, and repairs differences
+/// that last a minute. Every 30 days by default it reads all contents again: the files by [Scrub], which restores
+/// damaged ones from a good copy, and the history by [OldContentCheck], at the pace of [ReadThrottle]. Both intervals
+/// count running time, and a reading continues after a restart. It waits while the node is busy, for an hour at most.
+/// [DeepVerify] scrubs on request. One thread calls [#step]; any may call [#state].
+public final class SelfCheck {
+    private static final Duration COMPARE_EVERY = Duration.ofDays(1);
+    /// A difference that is still there after this time is no change on its way.
+    private static final Duration CONFIRM_AFTER = Duration.ofMinutes(1);
+    private static final Duration BUSY_REST = Duration.ofSeconds(10);
+    /// A node that never rests is checked all the same.
+    private static final Duration BUSY_MAX = Duration.ofHours(1);
+    private static final Duration IDLE_REST = Duration.ofMinutes(1);
+    private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
+    private static final int LOGGED_MAX = 20;
+    /// The old contents in memory. Each such part needs one pass over the history.
+    static final int OLD_PART = 20_000;
+    private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
+
+    private final Supplier<Duration> every;
+    private final Reading reading;
+    private final Host host;
+    private final ByteBuffer buffer = ByteBuffer.allocate(Scrub.BUFFER_BYTES);
+
+    private final Deque<Digest> old = new ArrayDeque<>();
+    private volatile CheckProgress progress;
+    private Duration savedAt = Duration.ZERO;
+    private @Nullable Duration busySince;
+    /// Null once all files were read.
+    private @Nullable FileCursor files;
+
+    private @Nullable Digest lastOld;
+    private boolean isBegun;
+    private volatile int filesLeft;
+    private final AtomicInteger repaired = new AtomicInteger();
+    /// Differences between folder and catalog that were not repaired.
+    private volatile List<String> differences = List.of();
+
+    /// @param scrub reads files at the given pace
+    public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
+
+    /// The node that is checked.
+    ///
+    /// @param differences between folder and catalog, except those that have a known reason
+    /// @param repair      compares catalog, index and folder again and removes the differences
+    /// @param isBusy      whether the node has other work
+    /// @param runningTime time that the node has run, over all its starts
+    /// @param wallClock   for the time that people see
+    /// @param save        keeps the progress for the next start
+    public record Host(
+            Supplier<List<String>> differences,
+            Runnable repair,
+            BooleanSupplier isBusy,
+            Supplier<Duration> runningTime,
+            InstantSource wallClock,
+            Consumer<String> save) {}
+
+    /// @param isOn           whether the node reads its contents by itself
+    /// @param finishedMillis when it had last read all of them, since 1970; 0 if never
+    /// @param filesLeft      number of contents that the reading under way has yet to read
+    /// @param repaired       damaged or differing files that were repaired since the start
+    /// @param differences    not repaired, as `path problem`
+    public record State(boolean isOn, long finishedMillis, int filesLeft, int repaired, List<String> differences) {
+        public State {
+            differences = List.copyOf(differences);
+        }
+    }
+
+    /// @param every time from one reading of all contents to the next; zero for no checks
+    /// @param saved the progress of earlier runs, empty if there is none
+    public SelfCheck(Supplier<Duration> every, String saved, Reading reading, Host host) {
+        this.every = every;
+        this.reading = reading;
+        this.host = host;
+        this.progress = CheckProgress.parse(saved);
+    }
+
+    public State state() {
+        Scrub.Progress read = reading.scrub().progress();
+        List<String> left = new ArrayList<>(differences);
+        read.damaged().stream()
+                .filter(one -> !one.reason().equals(Scrub.REPAIRED))
+                .forEach(one -> left.add(one.path() + " " + one.reason()));
+        read.unreadable().forEach(one -> left.add(one.path() + " cannot be read: " + one.reason()));
+        return new State(
+                !every.get().isZero(), progress.finishedMillis(), filesLeft, repaired.get() + placedAgain(read), left);
+    }
+
+    private static int placedAgain(Scrub.Progress read) {
+        return (int) read.damaged().stream()
+                .filter(one -> one.reason().equals(Scrub.REPAIRED))
+                .count();
+    }
+
+    /// Does the next piece of work, if any is due.
+    ///
+    /// @return how long to wait before the next call
+    public Duration step() throws IOException {
+        Duration rest = restOrWork();
+        if (!rest.isZero()) {
+            reading.pace().pause();
+        }
+        return rest;
+    }
+
+    private Duration restOrWork() throws IOException {
+        Duration now = host.runningTime().get();
+        if (every.get().isZero()) {
+            return IDLE_REST;
+        }
+        boolean isReadDue = isBegun || !progress.after().isEmpty() || now.compareTo(progress.readDue()) >= 0;
+        boolean isCompareDue = now.compareTo(progress.compareDue()) >= 0;
+        if (!isReadDue && !isCompareDue) {
+            return IDLE_REST;
+        }
+        if (!host.isBusy().getAsBoolean()) {
+            busySince = null;
+        } else if (busySince == null) {
+            busySince = now;
+        }
+        if (busySince != null && now.minus(busySince).compareTo(BUSY_MAX) < 0) {
+            return BUSY_REST;
+        }
+        if (isCompareDue) {
+            compare(now);
+        } else {
+            read(now);
+        }
+        return Duration.ZERO;
+    }
+
+    // --- comparing the folder with the catalog ---
+
+    private void compare(Duration now) {
+        List<String> found = lasting(host.differences().get());
+        if (!found.isEmpty()) {
+            found.stream()
+                    .limit(LOGGED_MAX)
+                    .forEach(one -> log.atWarn()
+                            .addKeyValue("difference", one)
+                            .log("the folder differs from the catalog; repairing it"));
+            host.repair().run();
+        }
+        List<String> left = lasting(found);
+        if (!found.isEmpty()) {
+            log.atInfo()
+                    .addKeyValue("repaired", found.size() - left.size())
+                    .addKeyValue("left", left.size())
+                    .log("the folder was compared with the catalog again");
+        }
+        repaired.addAndGet(found.size() - left.size());
+        differences = left;
+        progress = progress.comparing(now.plus(COMPARE_EVERY));
+        save(now);
+    }
+
+    /// Those of the differences that are still there after a while.
+    private List<String> lasting(List<String> found) {
+        if (found.isEmpty()) {
+            return found;
+        }
+        reading.rest().rest(CONFIRM_AFTER);
+        List<String> now = host.differences().get();
+        return found.stream().filter(now::contains).toList();
+    }
+
+    // --- reading all contents ---
+
+    private void read(Duration now) throws IOException {
+        if (!isBegun) {
+            begin(now);
+        }
+        Inode file = files == null ? null : files.next();
+        Digest content = file == null ? nextOld() : null;
+        filesLeft = Math.max(0, filesLeft - 1);
+        String name = "";
+        if (file != null) {
+            reading.scrub().check(file, buffer);
+            name = name(file);
+        } else if (content != null) {
+            repaired.addAndGet(reading.old().verify(content, reading.pace()) ? 0 : 1);
+            name = content.toString();
+        } else {
+            end();
+        }
+        if (reading.scrub().isClosed()) {
+            // It may not have been read to its end.
+            return;
+        }
+        progress = progress.reading(progress.readDue(), name);
+        reading.pace().accept(0);
+        if (!isBegun || now.minus(savedAt).compareTo(SAVE_EVERY) >= 0) {
+            save(now);
+        }
+    }
+
+    private @Nullable Digest nextOld() throws IOException {
+        files = null;
+        if (old.isEmpty()) {
+            old.addAll(reading.old().list(lastOld, OLD_PART));
+        }
+        lastOld = old.pollFirst();
+        return lastOld;
+    }
+
+    /// Begins a reading, or continues the one of an earlier run after its last file.
+    private void begin(Duration now) throws IOException {
+        String after = progress.after();
+        if (after.isEmpty()) {
+            repaired.addAndGet(placedAgain(reading.scrub().progress()));
+            reading.scrub().forget();
+            progress = progress.reading(now.plus(every.get()), "");
+        }
+        boolean isInOld = !after.isEmpty() && !after.contains(" ");
+        files = isInOld ? null : reading.scrub().filesAfter(inode(after));
+        lastOld = isInOld ? Digest.parse(after) : null;
+        filesLeft = Math.toIntExact(
+                (files == null ? 0 : files.total()) + reading.old().count(lastOld));
+        isBegun = true;
+    }
+
+    private void end() {
+        isBegun = false;
+        filesLeft = 0;
+        Scrub.Progress read = reading.scrub().progress();
+        progress = progress.finished(host.wallClock().millis());
+        log.atInfo()
+                .addKeyValue("damaged", read.damaged().size())
+                .addKeyValue("unreadable", read.unreadable().size())
+                .log("all contents were read again");
+    }
+
+    private static String name(Inode file) {
+        return file.number() + " " + file.birthNanos() + " " + file.device() + " " + file.name();
+    }
+
+    private static Inode inode(String name) {
+        if (name.isEmpty()) {
+            return Inode.ROOT;
+        }
+        String[] words = name.split(" ");
+        return new Inode(
+                Long.parseLong(words[2]), Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[3]));
+    }
+
+    private void save(Duration now) {
+        savedAt = now;
+        save();
+    }
+
+    /// Call this after the last [#step].
+    public void save() {
+        host.save().accept(progress.toString());
+    }
+}

@@ -1,8 +1,0 @@
-/// The folder index: for each file on this disk, the state that folder and catalog last had in common. In: records,
-/// written when both agree or this node changes a file. Out: records by file, disk name, entry and content.
-///
-/// May use `folder` and `owners`.
-@NullMarked
-package dev.lockstep.index;
-
-import org.jspecify.annotations.NullMarked;

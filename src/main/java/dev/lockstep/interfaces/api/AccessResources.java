@@ -1,0 +1,119 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.Access;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.Authorizer;
+import dev.lockstep.interfaces.api.request.Person;
+import dev.lockstep.interfaces.api.request.Role;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Answers requests for credentials, and signs browsers in.
+final class AccessResources {
+    private final FolderPage own;
+    private final Access access;
+    private final FolderBoard board;
+    private final Supplier<String> home;
+    private final DashboardFiles dashboard;
+
+    /// @param home URL of this node for browsers
+    AccessResources(FolderPage own, FolderBoard board, Supplier<String> home, DashboardFiles dashboard) {
+        this.own = own;
+        this.access = own.access();
+        this.board = board;
+        this.home = home;
+        this.dashboard = dashboard;
+    }
+
+    void list(ApiCall call) throws IOException {
+        call.json(new Responses.Credentials(access.list().entrySet().stream()
+                .map(one -> new Responses.Granted(one.getKey(), one.getValue().toString()))
+                .toList()));
+    }
+
+    void add(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Grant asked = call.body(RequestBodies.Grant.class);
+        String name = ApiCall.required("name", asked.name());
+        Role role = Role.parse(ApiCall.required("role", asked.role()));
+        String secret = asked.secret();
+        call.act(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
+    }
+
+    void remove(ApiCall call) throws IOException, InterruptedException {
+        String name =
+                ApiCall.required("name", call.body(RequestBodies.Revoke.class).name());
+        call.perform(() -> {
+            if (!access.remove(name)) {
+                throw new IOException("there is no credential of " + name);
+            }
+        });
+    }
+
+    void link(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.SignIn asked = call.body(RequestBodies.SignIn.class);
+        Role role = Role.parse(ApiCall.required("role", asked.role()));
+        Person person = new Person(Objects.requireNonNullElse(asked.name(), Person.BROWSER), role);
+        String page = home.get();
+        boolean isOpen = page.startsWith("http://");
+        call.act(() ->
+                Optional.of(isOpen ? page : page + Authorizer.SIGN_IN.substring(1) + "?link=" + access.link(person)));
+    }
+
+    private record OpenFolder(String folder, String url, boolean isOwn) {}
+
+    /// Lists the pages that the caller may use: all for a local user, else those that know the session or credential.
+    void folders(ApiCall call) throws IOException {
+        HttpServletRequest request = call.request();
+        List<OpenFolder> folders = board.pages().stream()
+                .filter(page -> !Authorizer.needsRole(request)
+                        || Authorizer.person(request, page.access()).isPresent())
+                .flatMap(page ->
+                        page
+                                .url(request, own)
+                                .map(url -> new OpenFolder(page.folder(), url, page.equals(own)))
+                                .stream())
+                .toList();
+        call.json(Map.of("folders", folders));
+    }
+
+    /// Signs in a browser by its link and redirects it to the dashboard, which a proxy may serve below a prefix. The
+    /// link may also have secrets of other folders. Each folder accepts only those that it has made, so the browser
+    /// gets no more than by opening their links one by one.
+    void signIn(ApiCall call) throws IOException {
+        HttpServletRequest request = call.request();
+        HttpServletResponse response = call.response();
+        List<String> links = request.isSecure() ? call.parameters("link") : List.of();
+        if (!signIn(access, links, response)
+                && Authorizer.person(request, access).isEmpty()) {
+            Authorizer.challenge(request, response);
+            dashboard.send(DashboardFiles.USED_LINK, call);
+            return;
+        }
+        for (FolderPage other : board.pages()) {
+            if (!other.equals(own) && other.sharesHost(request, own)) {
+                boolean _ = signIn(other.access(), links, response);
+            }
+        }
+        response.setStatus(HttpServletResponse.SC_SEE_OTHER);
+        response.setHeader("Location", "./");
+    }
+
+    /// @return whether one of the links was valid there
+    private static boolean signIn(Access access, List<String> links, HttpServletResponse response) {
+        Optional<String> session =
+                links.stream().flatMap(link -> access.signIn(link).stream()).findFirst();
+        session.ifPresent(secret -> response.addHeader(
+                "Set-Cookie",
+                access.cookie() + "=" + secret + "; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age="
+                        + Access.SESSION_LIFE.toSeconds()));
+        return session.isPresent();
+    }
+}

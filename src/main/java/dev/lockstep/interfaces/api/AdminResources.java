@@ -1,0 +1,202 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.members.Members;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.history.verify.Barrier;
+import dev.lockstep.history.verify.DeepState;
+import dev.lockstep.history.verify.GatherReport;
+import dev.lockstep.history.verify.SyncReport;
+import dev.lockstep.history.verify.VerifyReport;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.OwnerConversion;
+import dev.lockstep.interfaces.overview.ClusterOverview;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Answers requests for actions of the node: barrier, verification, deletions, members.
+final class AdminResources {
+    private static final Address MEMBER = new Address("10.0.0.1", 8001);
+    private static final Pattern HOOK = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final int HOOKS_MAX = 100;
+    private static final Duration SCAN_MAX = Duration.ofSeconds(5);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+
+    private final Node node;
+    private final ClusterOverview overview;
+
+    AdminResources(Node node, ClusterOverview overview) {
+        this.node = node;
+        this.overview = overview;
+    }
+
+    void sync(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Sync asked = call.body(RequestBodies.Sync.class);
+        Barrier.Reach reach =
+                asked.all() ? Barrier.Reach.ALL : asked.up() ? Barrier.Reach.ANSWERING : Barrier.Reach.NONE;
+        SyncReport report = node.verification().barrier().sync(reach, asked.scan(), call.timeout());
+        call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    void gather(ApiCall call) throws IOException, InterruptedException {
+        boolean isScan = call.body(RequestBodies.Gather.class).scan();
+        GatherReport report = node.verification().barrier().gathering().gather(call.path(), isScan, call.timeout());
+        call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    void verify(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Verify asked = call.body(RequestBodies.Verify.class);
+        VerifyReport report = asked.deep()
+                ? node.verification().folders().verifyDeep(!asked.isContinued(), call.timeout())
+                : node.verification().folders().verify(call.timeout());
+        boolean isRunning = report.deep().stream().anyMatch(DeepState::running);
+        call.json(isRunning ? HttpServletResponse.SC_ACCEPTED : HttpServletResponse.SC_OK, report);
+    }
+
+    void forget(ApiCall call) throws IOException, InterruptedException {
+        call.act(() -> Optional.of(node.editing().forgetter().forget(call.path(), call.timeout())
+                + " entries are not replicated any more; the files stay"));
+    }
+
+    void acceptDisk(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.acceptDisk(call.path()));
+    }
+
+    /// The halt ends with the next scan. The answer waits for that, unless the folder is very large.
+    void restoreMissing(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> {
+            node.restoreMissing();
+            awaitResumed();
+        });
+    }
+
+    void rollBack(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> {
+            node.rollBack();
+            awaitResumed();
+        });
+    }
+
+    private void awaitResumed() throws InterruptedException {
+        var _ = Polling.every(ASK_AGAIN)
+                .atMost(SCAN_MAX)
+                .poll(node::status, status -> status.missing() == 0 && !status.olderFolder());
+    }
+
+    void resumeDeletions(ApiCall call) throws IOException, InterruptedException {
+        call.perform(node::resumeDeletions);
+    }
+
+    void hooks(ApiCall call) throws IOException {
+        List<String> names = call.body(RequestBodies.HookReport.class).failing();
+        if (names.size() > HOOKS_MAX || !names.stream().allMatch(HOOK.asMatchPredicate())) {
+            throw new IllegalArgumentException("failing is a list of names of hooks");
+        }
+        overview.hooksFail(names);
+        call.json(Map.of());
+    }
+
+    void owners(ApiCall call) throws IOException {
+        call.json(new Responses.OwnerKind(node.editing().owners().isByNumber() ? "numbers" : "names"));
+    }
+
+    void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
+        call.report(() -> {
+            // Asks the members for their builds: one may have been upgraded a moment ago.
+            var _ = overview.viewWithoutReasons();
+            boolean isNew = node.editing().owners().agree();
+            if (!call.body(RequestBodies.UseNumbers.class).convert()) {
+                return new Responses.NumbersUsed(true, isNew, null, null);
+            }
+            OwnerConversion.Counts counts = node.editing().conversion().run();
+            return new Responses.NumbersUsed(true, isNew || counts.converted() > 0, counts.converted(), counts.left());
+        });
+    }
+
+    void reload(ApiCall call) throws IOException {
+        try {
+            call.json(node.config().tuning().reload());
+        } catch (InvalidConfiguration mistake) {
+            call.error(
+                    HttpServletResponse.SC_UNPROCESSABLE_CONTENT,
+                    mistake.getMessage() + "; all settings stay as they were");
+        }
+    }
+
+    // --- members ---
+
+    void renewKey(ApiCall call) throws IOException, InterruptedException {
+        boolean hasSecret = node.config().secret().isPresent();
+        call.report(() -> new Responses.Renewal(
+                node.members().renewal().begin(hasSecret, node.holders()).value()));
+    }
+
+    void invite(ApiCall call) throws IOException, InterruptedException {
+        call.act(() -> Optional.of(node.members().invite()));
+    }
+
+    void remove(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Dismiss asked = call.body(RequestBodies.Dismiss.class);
+        call.report(() -> {
+            NodeId leaving = member(asked.node());
+            if (node.members().wasRemoved(leaving)) {
+                return new Responses.Done(true, false, null, null, List.of());
+            }
+            List<String> losses = node.members().remove(leaving, asked.force(), node.holders());
+            return new Responses.Done(true, true, null, null, losses);
+        });
+    }
+
+    void replace(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Dismiss asked = call.body(RequestBodies.Dismiss.class);
+        call.report(() -> {
+            Members.Replaced replaced = node.members().replace(member(asked.node()), asked.force(), node.holders());
+            return new Responses.Done(
+                    true,
+                    null,
+                    replaced.advice().orElse(null),
+                    replaced.command().orElse(null),
+                    replaced.losses());
+        });
+    }
+
+    void address(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Readdress asked = call.body(RequestBodies.Readdress.class);
+        call.perform(() -> node.members()
+                .moved(member(asked.node()), Address.typed(ApiCall.required("address", asked.address()), MEMBER)));
+    }
+
+    void transferLeadership(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(RequestBodies.Lead.class).node()), false));
+    }
+
+    void pinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines()
+                .survey()
+                .chooseLeader(member(call.body(RequestBodies.Lead.class).node()), true));
+    }
+
+    void unpinLeader(ApiCall call) throws IOException, InterruptedException {
+        call.perform(() -> node.lines().survey().unpinLeader());
+    }
+
+    void tryLines(ApiCall call) throws IOException, InterruptedException {
+        call.json(new Responses.Trials(node.lines().survey().tryLines()));
+    }
+
+    private static NodeId member(String name) {
+        return NodeId.typed(ApiCall.required("node", name));
+    }
+}

@@ -1,0 +1,233 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.disk.state.ApiSocket;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.Access;
+import dev.lockstep.interfaces.api.request.Authorizer;
+import dev.lockstep.interfaces.api.request.Callers;
+import dev.lockstep.interfaces.api.request.Route;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.overview.ClusterOverview;
+import dev.lockstep.interfaces.overview.EventStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
+import org.eclipse.jetty.ee11.servlet.ServletHolder;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The HTTP server of a node. Requests run on virtual threads.
+public final class ApiServer implements AutoCloseable {
+    private static final int THREADS_MAX = 16;
+    /// Paths on Linux have up to 4095 bytes, of which each may be encoded as three characters. The rest is for
+    /// headers.
+    private static final int HEADER_BYTES_MAX = 32 << 10;
+
+    private static final int CONNECTIONS_MAX = 1024;
+    private static final int SOCKET_CONNECTIONS_MAX = 256;
+    private static final long IDLE_MILLIS = 60_000;
+
+    private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
+
+    private final Server server;
+    private final FolderBoard board;
+    private final FolderPage page;
+    private final ClusterOverview overview;
+    private final EventStream events;
+    private final Routes routes;
+
+    private ApiServer(
+            Server server,
+            ClusterOverview overview,
+            EventStream events,
+            Routes routes,
+            FolderBoard board,
+            FolderPage page) {
+        this.server = server;
+        this.overview = overview;
+        this.events = events;
+        this.routes = routes;
+        this.board = board;
+        this.page = page;
+    }
+
+    /// @param address on loopback
+    /// @param https   for other machines; null to disable
+    /// @throws IOException if the server cannot listen on an address
+    public static ApiServer start(Address address, @Nullable HttpsConfig https, Node node) throws IOException {
+        return start(address, https, node, true, FolderBoard.ofOne());
+    }
+
+    /// @param isFirst whether it is the node of the first folder of this process
+    public static ApiServer start(
+            Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderBoard board)
+            throws IOException {
+        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
+        threads.setName("http");
+        threads.setDaemon(true);
+        threads.setVirtualThreadsExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        Server server = new Server(threads);
+        HttpConfiguration configuration = new HttpConfiguration();
+        configuration.setSendServerVersion(false);
+        configuration.setSendDateHeader(false);
+        // `curl --data-binary` calls any file a form, and looking for a parameter would use its bytes up.
+        configuration.setFormEncodedMethods();
+        configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
+        // The cache would take 100 KB for each connection that is used twice.
+        configuration.setHeaderCacheSize(0);
+        // File names may be invalid as URIs. PathParameter decodes paths from the original request.
+        configuration.setUriCompliance(UriCompliance.UNSAFE);
+        ServerConnector connector =
+                listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
+        Callers callers = new Callers(node.folderAccess());
+        connector.addEventListener(callers);
+        ServerConnector secure =
+                https == null ? null : listen(server, https.address(), secure(server, configuration, https));
+        // Further connections wait, so that enough file descriptors remain for the folder.
+        server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
+        ClusterOverview overview = new ClusterOverview(node, InstantSource.system());
+        EventStream events = new EventStream(node, overview);
+        Access access = Access.open(new DurableFiles(), node.config().state(), InstantSource.system());
+        ServletContextHandler context = new ServletContextHandler();
+        context.getServletHandler().setDecodeAmbiguousURIs(true);
+        FolderPage page = new FolderPage(
+                node.config().folder().toString(),
+                access,
+                () -> bound(connector),
+                () -> Optional.ofNullable(secure).map(ApiServer::bound));
+        Routes routes = new Routes(node, overview, events, page, board);
+        context.addServlet(
+                new ServletHolder(new ApiServlet(node, routes, new Authorizer(node, access, callers))), "/*");
+        context.setErrorHandler(new PlainErrors());
+        server.setErrorHandler(new PlainErrors());
+        server.setHandler(context);
+        try {
+            server.start();
+        } catch (Exception refused) {
+            overview.close();
+            throw new IOException("cannot listen on HTTP address " + address + ": " + refused.getMessage(), refused);
+        }
+        listenLocally(server, node.config().state(), isFirst, callers, configuration);
+        board.add(page);
+        return new ApiServer(server, overview, events, routes, board, page);
+    }
+
+    private static ServerConnector listen(Server server, Address address, ServerConnector connector) {
+        connector.setHost(address.host());
+        connector.setPort(address.port());
+        connector.setIdleTimeout(IDLE_MILLIS);
+        server.addConnector(connector);
+        return connector;
+    }
+
+    /// Listens on the Unix socket. A failure is only logged, because commands can use TCP.
+    private static void listenLocally(
+            Server server, Path state, boolean isFirst, Callers callers, HttpConfiguration configuration) {
+        try {
+            Path socket = ApiSocket.free(state, isFirst);
+            if (socket == null) {
+                return;
+            }
+            UnixDomainServerConnector connector =
+                    new UnixDomainServerConnector(server, 0, 1, new CountingConnections(configuration));
+            connector.setUnixDomainPath(socket);
+            connector.setIdleTimeout(IDLE_MILLIS);
+            connector.addEventListener(callers);
+            connector.addBean(new NetworkConnectionLimit(SOCKET_CONNECTIONS_MAX, connector));
+            connector.start();
+            server.addConnector(connector);
+            // Every user may connect: as on the loopback address, each request is checked against its user's
+            // rights.
+            Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
+        } catch (Exception refused) {
+            log.atWarn().setCause(refused).log("the API's Unix socket could not be opened; commands will use TCP");
+        }
+    }
+
+    private static ServerConnector secure(Server server, HttpConfiguration plain, HttpsConfig https) {
+        SslContextFactory.Server tls = new RenewingTls(https);
+        HttpConfiguration configuration = new HttpConfiguration(plain);
+        // Clients may connect by IP address, which the certificate does not have to contain.
+        configuration.addCustomizer(new SecureRequestCustomizer(false));
+        return new ServerConnector(
+                server, 1, 1, AbstractConnectionFactory.getFactories(tls, new CountingConnections(configuration)));
+    }
+
+    private static Address bound(ServerConnector connector) {
+        // The port is negative once the connector is closed.
+        return new Address(connector.getHost(), Math.max(0, connector.getLocalPort()));
+    }
+
+    /// Answers errors of the HTTP server and unexpected exceptions by a status and a short reason, without
+    /// internal details.
+    private static final class PlainErrors implements Request.Handler {
+        @Override
+        public boolean handle(Request request, Response response, Callback callback) {
+            Throwable failure = (Throwable) request.getAttribute(ErrorHandler.ERROR_EXCEPTION);
+            int status = response.getStatus();
+            if (failure != null && status >= HttpStatus.INTERNAL_SERVER_ERROR_500) {
+                log.atError().setCause(failure).log("a request failed");
+            }
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json;charset=utf-8");
+            response.getHeaders().put("X-Content-Type-Options", "nosniff");
+            boolean isTooLong =
+                    status == HttpStatus.URI_TOO_LONG_414 || status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431;
+            String reason = isTooLong
+                    ? "address and headers may have " + HEADER_BYTES_MAX + " bytes together, and "
+                            + CountingConnections.FIELDS_MAX + " fields"
+                    : HttpStatus.getMessage(status);
+            String body = JsonMapper.shared().writeValueAsString(new Responses.Failure(reason));
+            Content.Sink.write(response, true, body, callback);
+            return true;
+        }
+    }
+
+    public List<Route> routes() {
+        return routes.all();
+    }
+
+    public Address address() {
+        return page.plain().get();
+    }
+
+    @Override
+    public void close() throws IOException {
+        board.remove(page);
+        events.close();
+        overview.close();
+        try {
+            server.stop();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (Exception failure) {
+            throw new IOException("stopping the API: " + failure.getMessage(), failure);
+        }
+    }
+}

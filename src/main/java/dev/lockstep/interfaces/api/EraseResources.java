@@ -1,0 +1,74 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.records.ErasureTarget;
+import dev.lockstep.history.erase.Eraser;
+import dev.lockstep.history.erase.ErasurePlan;
+import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.ReadResult;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.node.Node;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests to erase the old versions of a path.
+final class EraseResources {
+    private final Eraser eraser;
+    private final Changes changes;
+
+    EraseResources(Node node) {
+        this.eraser = node.editing().eraser();
+        this.changes = node.queries().changes();
+    }
+
+    /// Answers with the plan, or orders the erasure. The status says when the members have finished.
+    void erase(ApiCall call) throws IOException, InterruptedException {
+        RelativePath path = call.path();
+        RequestBodies.Erase asked = call.body(RequestBodies.Erase.class);
+        long until = untilIndex(asked.olderThan());
+        if (asked.plan() == null || asked.plan()) {
+            call.load().awaitTurn();
+            ErasurePlan plan = found(eraser.plan(path, until), call);
+            if (plan != null) {
+                call.json(plan);
+            }
+            return;
+        }
+        if (asked.now() == null || asked.now() < 0) {
+            throw new IllegalArgumentException(
+                    "now is missing: ask for the plan first, and send its 'now' to confirm it");
+        }
+        Long index = found(
+                eraser.order(
+                        new ErasureTarget(path, asked.now(), Math.min(until, asked.now())),
+                        call.person().name()),
+                call);
+        if (index != null) {
+            call.json(new Responses.ErasureOrder(index));
+        }
+    }
+
+    private long untilIndex(@Nullable String olderThan) {
+        return olderThan == null
+                ? Long.MAX_VALUE
+                : MomentParameter.logIndex(changes, "olderThan", olderThan)
+                        .orElseGet(() -> eraser.supersededBefore(Instant.parse(olderThan)));
+    }
+
+    /// Sends the response for every result except a found one.
+    private static <T> @Nullable T found(ReadResult<T> result, ApiCall call) throws IOException {
+        if (result instanceof ReadResult.NoQuorum<T>) {
+            call.error(
+                    HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                    "no majority of the servers answers; try again when it does");
+            return null;
+        }
+        ReadResult.Found<T> found = HistoryResources.found(result, call);
+        return found == null ? null : found.value();
+    }
+}

@@ -1,0 +1,188 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.history.query.Archives;
+import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.DiskUsage;
+import dev.lockstep.history.query.FileRevision;
+import dev.lockstep.history.query.FolderHistory;
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.history.query.PathHistory;
+import dev.lockstep.history.query.ReadResult;
+import dev.lockstep.history.query.UsageReport;
+import dev.lockstep.interfaces.api.request.AdmissionControl;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.Clearance;
+import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.api.request.PathParameter;
+import dev.lockstep.interfaces.node.Node;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests for a path in the folder: contents, archives, listings and histories. Reads are
+/// linearizable, or local with `?consistency=local`; both return their log index.
+final class HistoryResources {
+    private final FolderHistory history;
+    private final Archives archives;
+    private final Changes changes;
+    private final DiskUsage usage;
+
+    HistoryResources(Node node) {
+        this.history = node.queries().history();
+        this.archives = node.queries().archives();
+        this.changes = node.queries().changes();
+        this.usage = node.queries().usage();
+    }
+
+    private static boolean isLocal(ApiCall call) {
+        String consistency = call.request().getParameter("consistency");
+        if (consistency != null && !consistency.equals("local") && !consistency.equals("linearizable")) {
+            throw new IllegalArgumentException("consistency is 'linearizable' (the default) or 'local'");
+        }
+        return "local".equals(consistency);
+    }
+
+    /// The log index of an earlier moment; -1 if it is no longer known.
+    private Optional<Long> at(ApiCall call) {
+        return call.parameter("at")
+                .map(text -> MomentParameter.logIndex(changes, "at", text).orElse(-1));
+    }
+
+    /// Sends the response for every result except a found one, which is returned.
+    static <T> ReadResult.@Nullable Found<T> found(ReadResult<T> looked, ApiCall call) throws IOException {
+        switch (looked) {
+            case ReadResult.Found<T> found -> {
+                call.response().setHeader(ApiCall.INDEX, Long.toString(found.index()));
+                return found;
+            }
+            case ReadResult.Missing<T>(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case ReadResult.Gone<T>(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case ReadResult.Unfit<T>(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case ReadResult.NoQuorum<T>() ->
+                call.error(
+                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                        "no quorum; ?consistency=local tells what this node knows");
+        }
+        return null;
+    }
+
+    private static boolean refuseIfMoved(ApiCall call) throws IOException {
+        boolean isMoved = !call.clearance().isAsChecked();
+        if (isMoved) {
+            call.error(HttpServletResponse.SC_CONFLICT, "the path is being changed: ask again");
+        }
+        return isMoved;
+    }
+
+    void file(ApiCall call) throws IOException, InterruptedException {
+        Optional<Long> at = at(call);
+        RelativePath path = call.path();
+        ReadResult.Found<FileRevision> found = found(
+                at.isPresent()
+                        ? history.find(path, at.get(), isLocal(call))
+                        : history.find(path, ApiCall.revision(call.request()), isLocal(call)),
+                call);
+        if (found != null && !refuseIfMoved(call)) {
+            try (FileRevision file = found.value()) {
+                FileAnswer.send(file, call);
+            }
+        }
+    }
+
+    void list(ApiCall call) throws IOException, InterruptedException {
+        boolean withDeleted = call.isSet("deleted");
+        Optional<Long> at = at(call);
+        RelativePath path = call.path();
+        FolderHistory.Excerpt excerpt =
+                new FolderHistory.Excerpt(call.parameter("after").map(HistoryResources::name), (int)
+                        call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX));
+        if (at.isPresent() && withDeleted) {
+            throw new IllegalArgumentException("deleted paths are listed as of now: leave out 'at' or 'deleted'");
+        }
+        call.load().awaitTurn();
+        ReadResult.Found<Listing> found = found(
+                at.isPresent()
+                        ? history.list(path, excerpt, at.get(), isLocal(call))
+                        : history.list(path, excerpt, withDeleted, isLocal(call)),
+                call);
+        if (found != null && !refuseIfMoved(call)) {
+            call.json(shown(found.value(), call.clearance()));
+        }
+    }
+
+    private static Listing shown(Listing all, Clearance sender) {
+        List<Listing.DeletedFile> deleted = all.deletedFiles().stream()
+                .filter(file -> !sender.isGuest() || sender.maySee(PathParameter.shown(file.path()), true))
+                .toList();
+        return new Listing(
+                all.path(),
+                all.index(),
+                all.entries(),
+                deleted.stream().map(Listing.DeletedFile::path).toList(),
+                deleted,
+                all.isWhole());
+    }
+
+    void usage(ApiCall call) throws IOException, InterruptedException {
+        int limit = (int) call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX);
+        call.load().awaitTurn();
+        ReadResult.Found<UsageReport> found = found(usage.of(call.path(), limit, isLocal(call)), call);
+        if (found != null) {
+            call.json(found.value());
+        }
+    }
+
+    private static Name name(String shown) {
+        RelativePath path = PathParameter.shown(shown);
+        if (path.depth() != 1) {
+            throw new IllegalArgumentException("a name has no slash: " + shown);
+        }
+        return path.name();
+    }
+
+    private static Set<Name> names(ApiCall call, String parameter) {
+        return call.parameters(parameter).stream().map(HistoryResources::name).collect(Collectors.toSet());
+    }
+
+    void archive(ApiCall call) throws IOException, InterruptedException {
+        RelativePath directory = call.path();
+        Set<Name> only = names(call, "name");
+        Set<Name> except = names(call, "except");
+        Clearance sender = call.clearance();
+        Archives.Selection selection = new Archives.Selection(
+                directory,
+                name -> (only.isEmpty() || only.contains(name)) && !except.contains(name),
+                sender::mayList,
+                sender::mayRead);
+        call.load().reserve(AdmissionControl.STREAM_BYTES);
+        HttpServletResponse response = call.response();
+        ReadResult<RelativePath> result = archives.write(selection, isLocal(call), logIndex -> {
+            response.setHeader(ApiCall.INDEX, Long.toString(logIndex));
+            response.setHeader("Content-Disposition", "attachment");
+            return call.beginStream("application/zip")
+                            && call.parameter("check").isEmpty()
+                    ? Optional.of(response.getOutputStream())
+                    : Optional.empty();
+        });
+        if (!(result instanceof ReadResult.Found<RelativePath>)) {
+            var _ = found(result, call);
+        }
+    }
+
+    void log(ApiCall call) throws IOException, InterruptedException {
+        int limit = (int) call.number("limit", FolderHistory.LINES_MAX, 1, FolderHistory.LINES_MAX);
+        Clearance sender = call.clearance();
+        ReadResult.Found<PathHistory> found = found(
+                history.log(call.path(), isLocal(call), limit, (from, at) -> sender.maySee(from, at, Optional.empty())),
+                call);
+        if (found != null && !refuseIfMoved(call)) {
+            call.json(found.value());
+        }
+    }
+}

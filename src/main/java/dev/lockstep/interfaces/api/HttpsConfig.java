@@ -1,0 +1,113 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.SavedText;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.interfaces.RSAKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The API's address for other machines, and its certificate.
+///
+/// @param certificate PEM, with the chain
+/// @param key         PEM, PKCS #8 without a password
+/// @param keys        contents of the two files: one key with its certificates
+public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys) {
+    /// Required by the API but without effect on security: the key store exists only in memory.
+    static final String PASSWORD = "lockstep";
+
+    private static final String ALIAS = "https";
+    private static final Pattern PEM_KEY =
+            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+
+    /// Reads the two files.
+    public static HttpsConfig of(Address address, Path certificate, Path key) throws InvalidConfiguration {
+        try (InputStream in = certificates(certificate)) {
+            List<? extends Certificate> chain =
+                    List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
+            if (chain.isEmpty()) {
+                throw new InvalidConfiguration("no certificate is in " + certificate);
+            }
+            Matcher found = PEM_KEY.matcher(pem(Files.readAllBytes(key)));
+            if (!found.find()) {
+                throw new InvalidConfiguration("no private key in PKCS #8 is in " + key
+                        + "; convert it: openssl pkcs8 -topk8 -nocrypt -in " + key);
+            }
+            byte[] encoded = Base64.getMimeDecoder().decode(found.group(1));
+            PrivateKey parsed = KeyFactory.getInstance(
+                            chain.getFirst().getPublicKey().getAlgorithm())
+                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            if (!isFor(parsed, chain.getFirst().getPublicKey())) {
+                throw new InvalidConfiguration(key + " is not the key of the certificate in " + certificate);
+            }
+            return new HttpsConfig(address, certificate, key, store(parsed, chain));
+        } catch (IOException unreadable) {
+            throw new InvalidConfiguration("cannot read " + unreadable.getMessage());
+        } catch (GeneralSecurityException | IllegalArgumentException unfit) {
+            throw new InvalidConfiguration(certificate + " and " + key + " cannot be used: " + unfit.getMessage());
+        }
+    }
+
+    /// A file that is not PEM may have a certificate in DER.
+    private static InputStream certificates(Path file) throws IOException {
+        byte[] saved = Files.readAllBytes(file);
+        String text = pem(saved);
+        return new ByteArrayInputStream(text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved);
+    }
+
+    private static String pem(byte[] saved) {
+        return String.join("\n", SavedText.of(Bytes.wrap(saved)).lines()) + "\n";
+    }
+
+    /// Reads the files again.
+    HttpsConfig renewed() throws InvalidConfiguration {
+        return of(address, certificate, key);
+    }
+
+    /// Whether both have the same certificates.
+    boolean isSame(HttpsConfig other) throws KeyStoreException {
+        return Arrays.equals(keys.getCertificateChain(ALIAS), other.keys.getCertificateChain(ALIAS));
+    }
+
+    private static boolean isFor(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+        if (key instanceof RSAKey own && certified instanceof RSAKey shown) {
+            return own.getModulus().equals(shown.getModulus());
+        }
+        Signature signature = Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "EdDSA");
+        signature.initSign(key);
+        byte[] signed = signature.sign();
+        signature.initVerify(certified);
+        return signature.verify(signed);
+    }
+
+    private static KeyStore store(PrivateKey key, List<? extends Certificate> chain) throws InvalidConfiguration {
+        try {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            store.setKeyEntry(ALIAS, key, PASSWORD.toCharArray(), chain.toArray(Certificate[]::new));
+            return store;
+        } catch (IOException | GeneralSecurityException unfit) {
+            throw new InvalidConfiguration("the certificate of the API cannot be used: " + unfit.getMessage());
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.history.verify.PlacedResult;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.PathParameter;
+import dev.lockstep.interfaces.node.Node;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Answers 204 once this node's folder has all commits up to a log index, or those of some paths.
+final class PlacedResource {
+    private static final String UNPLACED = "Lockstep-Unplaced";
+    private static final int PATHS_MAX = 100;
+    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+
+    private final Node node;
+
+    PlacedResource(Node node) {
+        this.node = node;
+    }
+
+    void placed(ApiCall call) throws IOException, InterruptedException {
+        String given = call.path().toString();
+        if (!ApiCall.isNumber(given)) {
+            throw new IllegalArgumentException("/v1/placed/INDEX takes a log index, as /v1/sync answers it");
+        }
+        long index = Long.parseLong(given);
+        List<RelativePath> paths = call.parameters("path").stream()
+                .map(path -> path.isEmpty() ? RelativePath.ROOT : PathParameter.shown(path))
+                .toList();
+        if (paths.size() > PATHS_MAX) {
+            throw new IllegalArgumentException("at most " + PATHS_MAX + " paths can be named: name their directory");
+        }
+        long deadline = System.nanoTime()
+                + TimeUnit.SECONDS.toNanos(call.number("wait", 0, 0, ChangeResources.WAIT_SECONDS_MAX));
+        Optional<String> missing = node.queries().progress().await(index, Polling.left(deadline))
+                ? missing(call, index, paths.isEmpty() ? List.of(RelativePath.ROOT) : paths, deadline)
+                : Optional.of(node.id() + " has the log up to "
+                        + node.queries().changes().known().last() + " of " + index);
+        if (missing.isEmpty()) {
+            call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
+        } else {
+            call.error(
+                    HttpServletResponse.SC_GATEWAY_TIMEOUT,
+                    call.clearance().isGuest() ? "not everything is placed up to " + index : missing.get());
+        }
+    }
+
+    /// Entries that this node cannot place are counted in a header. They are a failure at once if the caller names
+    /// only files, and with `strict` when the time is over.
+    private Optional<String> missing(ApiCall call, long index, List<RelativePath> paths, long deadline)
+            throws InterruptedException {
+        Set<EntryId> files = node.read(view -> filesAt(view, paths));
+        boolean isStrict = call.isSet("strict");
+        Function<PlacedResult, Optional<String>> refusal = result -> result.unplaced().stream()
+                .filter(one -> !files.isEmpty() || (isStrict && (result.isCut() || concerns(one, paths))))
+                .findFirst()
+                .map(one -> one.path() + ": " + one.reason());
+        PlacedResult placement = Polling.every(ASK_AGAIN)
+                .atMost(isStrict ? Polling.left(deadline).minus(ASK_AGAIN) : Duration.ZERO)
+                .poll(
+                        () -> node.verification().barrier().awaitPlaceable(index, files, Polling.left(deadline)),
+                        result -> refusal.apply(result).isEmpty());
+        if (!placement.unplaced().isEmpty()) {
+            call.response().setIntHeader(UNPLACED, placement.unplaced().size());
+        }
+        return refusal.apply(placement).or(placement::late);
+    }
+
+    private static boolean concerns(Problem problem, List<RelativePath> paths) {
+        return paths.stream().anyMatch(path -> problem.path().startsWith(path) || path.startsWith(problem.path()));
+    }
+
+    /// The files and symlinks, and the directories above them.
+    ///
+    /// @return empty if one of the paths has none
+    private static Set<EntryId> filesAt(Catalog.View view, List<RelativePath> paths) {
+        Set<EntryId> entries = new HashSet<>();
+        for (RelativePath path : paths) {
+            List<Entry> along = view.along(path);
+            if (path.isRoot()
+                    || along.size() < path.depth()
+                    || along.getLast().content().isDirectory()) {
+                return Set.of();
+            }
+            along.forEach(entry -> entries.add(entry.id()));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.disk.state.InvalidConfiguration;
+import java.net.InetSocketAddress;
+import javax.net.ssl.SSLEngine;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// TLS with a certificate that is read from its files again when it was renewed. If the files cannot be used, for
+/// example during a renewal, the previous certificate remains. Any thread.
+final class RenewingTls extends SslContextFactory.Server {
+    private static final Logger log = LoggerFactory.getLogger(RenewingTls.class);
+
+    private HttpsConfig shown;
+    /// The last logged problem of the files; empty if there is none.
+    private String problem = "";
+
+    RenewingTls(HttpsConfig first) {
+        shown = first;
+        setKeyStore(first.keys());
+        setKeyStorePassword(HttpsConfig.PASSWORD);
+        setIncludeProtocols("TLSv1.2", "TLSv1.3");
+    }
+
+    @Override
+    public SSLEngine newSSLEngine(InetSocketAddress client) {
+        renew();
+        return super.newSSLEngine(client);
+    }
+
+    private synchronized void renew() {
+        try {
+            HttpsConfig found = shown.renewed();
+            problem = "";
+            if (!found.isSame(shown)) {
+                reload(tls -> tls.setKeyStore(found.keys()));
+                shown = found;
+                log.atInfo().addKeyValue("file", found.certificate()).log("the API uses the renewed certificate");
+            }
+        } catch (InvalidConfiguration unfit) {
+            String now = String.valueOf(unfit.getMessage());
+            if (!now.equals(problem)) {
+                log.atWarn()
+                        .addKeyValue("cause", now)
+                        .log("the renewed certificate cannot be used; keeping the previous one");
+                problem = now;
+            }
+        } catch (Exception unexpected) {
+            throw new IllegalStateException("a certificate that was checked cannot be used", unexpected);
+        }
+    }
+}

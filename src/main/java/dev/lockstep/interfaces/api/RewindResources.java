@@ -1,0 +1,170 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.rewind.RewindPlan;
+import dev.lockstep.history.rewind.RewindPlan.Fate;
+import dev.lockstep.history.rewind.RewindResult;
+import dev.lockstep.history.rewind.Rewinder;
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.overview.ClusterOverview;
+import dev.lockstep.interfaces.overview.ClusterView;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests to return a directory or the whole folder to an earlier moment.
+final class RewindResources {
+    private static final int INSUFFICIENT_STORAGE = 507;
+    /// The moment before a directory was deleted. Only deleted entries come back.
+    private static final String DELETION = "deletion";
+
+    private final Rewinder rewinder;
+    private final Changes changes;
+    private final ClusterOverview overview;
+
+    RewindResources(Node node, ClusterOverview overview) {
+        this.rewinder = node.editing().rewinder();
+        this.changes = node.queries().changes();
+        this.overview = overview;
+    }
+
+    /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
+    void rewind(ApiCall call) throws IOException, InterruptedException {
+        RelativePath path = call.path();
+        RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
+        String to = asked.to();
+        boolean isDeletion = to.equals(DELETION);
+        OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
+        if (moment.isEmpty()) {
+            call.error(
+                    isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,
+                    isDeletion
+                            ? "no directory is known to have been deleted at " + path
+                            : "changes are only known from log index " + changes.firstInJournal() + " on");
+            return;
+        }
+        Rewinder.Wish wish = new Rewinder.Wish(
+                path,
+                moment.getAsLong(),
+                asked.now() == null ? OptionalLong.empty() : OptionalLong.of(asked.now()),
+                asked.node().isEmpty() ? null : NodeId.typed(asked.node()),
+                asked.keepNew(),
+                isDeletion);
+        boolean isPlan = asked.plan() == null || asked.plan();
+        if (!isPlan && wish.now().isPresent()) {
+            // Somebody has agreed to the plan.
+            make(wish, call);
+            return;
+        }
+        RewindResult planned = rewinder.plan(wish);
+        if (!(planned instanceof RewindResult.Planned(RewindPlan plan))) {
+            refuse(planned, call);
+            return;
+        }
+        String full = full(plan.growth());
+        if (full != null) {
+            call.error(INSUFFICIENT_STORAGE, full);
+        } else if (isPlan) {
+            call.json(shown(call, plan));
+        } else {
+            make(wish, call);
+        }
+    }
+
+    private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
+        call.response().setContentType("application/x-ndjson");
+        RewindResult result = rewinder.make(
+                wish,
+                call.person().name(),
+                (done, of) -> send(call, new Responses.Rewound(done, of, null, null, null)));
+        switch (result) {
+            case RewindResult.Made(int done, int leftCount, List<RewindResult.Left> left, long undo) -> {
+                List<PathProblem> shown = left.stream()
+                        .map(one -> new PathProblem(one.path().toString(), one.reason()))
+                        .toList();
+                send(call, new Responses.Rewound(done, done + leftCount, shown, undo, null));
+            }
+            case RewindResult.Interrupted(int done, int of) -> {
+                String error = "no majority answers; send the same request again to go on";
+                send(call, new Responses.Rewound(done, of, null, null, error));
+            }
+            case RewindResult.Planned _,
+                    RewindResult.Missing _,
+                    RewindResult.Gone _,
+                    RewindResult.Refused _,
+                    RewindResult.NoQuorum _ -> refuse(result, call);
+        }
+    }
+
+    private static void send(ApiCall call, Responses.Rewound line) throws IOException {
+        call.line(line);
+        call.response().flushBuffer();
+    }
+
+    private static void refuse(RewindResult why, ApiCall call) throws IOException {
+        switch (why) {
+            case RewindResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case RewindResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case RewindResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case RewindResult.NoQuorum() ->
+                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was done");
+            case RewindResult.Planned _, RewindResult.Made _, RewindResult.Interrupted _ ->
+                throw new IllegalStateException("not a refusal");
+        }
+    }
+
+    /// A member whose disk is too small, even without its history.
+    private @Nullable String full(long growth) {
+        for (ClusterView.Row row : overview.view().nodes()) {
+            if (row.answers() && row.freeBytes() != null && row.historyBytes() != null) {
+                long room = row.freeBytes() + row.historyBytes();
+                if (growth > room) {
+                    return row.node() + " has room for " + (room >> 20) + " MB, but the folder would grow by "
+                            + (growth >> 20) + " MB";
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Responses.Preview shown(ApiCall call, RewindPlan plan) {
+        Optional<Responses.ChangeLine> last = plan.last()
+                .flatMap(line -> ChangeResources.shown(call, List.of(new Changes.AgreedChange(line, false))).stream()
+                        .map(Responses.ChangeLine::ofJournal)
+                        .findFirst());
+        Map<String, Integer> directories = new LinkedHashMap<>();
+        Map<String, List<String>> some = new LinkedHashMap<>();
+        for (Fate kind : Fate.values()) {
+            String name = kind.name().toLowerCase(Locale.ROOT);
+            directories.put(name, plan.directories().getOrDefault(kind, 0));
+            some.put(name, plan.some().getOrDefault(kind, List.of()));
+        }
+        ToIntFunction<Fate> files = kind -> plan.files().getOrDefault(kind, 0);
+        return new Responses.Preview(
+                plan.at(),
+                plan.now(),
+                last.orElse(null),
+                files.applyAsInt(Fate.BACK),
+                files.applyAsInt(Fate.OLDER),
+                files.applyAsInt(Fate.MOVED),
+                files.applyAsInt(Fate.GONE),
+                files.applyAsInt(Fate.LOST),
+                files.applyAsInt(Fate.DISPUTED),
+                directories,
+                some);
+    }
+}

@@ -1,0 +1,184 @@
+package dev.lockstep.interfaces.api;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.Person;
+import dev.lockstep.interfaces.api.request.Role;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.checks.FolderAccess;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.overview.ClusterOverview;
+import dev.lockstep.interfaces.overview.EventStream;
+import dev.lockstep.interfaces.overview.MemberBuild;
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests for the state of this node and of the cluster.
+final class StateResources {
+    private static final RelativePath IGNORE_FILE = RelativePath.ROOT.child(Change.Release.RULES_FILE);
+
+    private final Node node;
+    private final ClusterOverview overview;
+    private final EventStream events;
+    private final FolderBoard board;
+
+    StateResources(Node node, ClusterOverview overview, EventStream events, FolderBoard board) {
+        this.node = node;
+        this.overview = overview;
+        this.events = events;
+        this.board = board;
+    }
+
+    void health(ApiCall call) throws IOException {
+        call.text(HttpServletResponse.SC_OK, "ok\n");
+    }
+
+    void ready(ApiCall call) throws IOException {
+        if (node.isReady()) {
+            call.text(HttpServletResponse.SC_OK, "ready\n");
+        } else {
+            call.text(
+                    HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                    "not ready: no quorum, behind the others, or the first scan is not done\n");
+        }
+    }
+
+    void metrics(ApiCall call) throws IOException {
+        NodeStatus status = node.status();
+        call.text(
+                HttpServletResponse.SC_OK,
+                MetricsText.of(
+                        status,
+                        node.members(),
+                        node.stageTimes(),
+                        node.longestTask(),
+                        node.streamFallbacks(),
+                        board.rows(status)));
+    }
+
+    private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds) {}
+
+    void status(ApiCall call) throws IOException {
+        call.json(new Status(
+                node.status(),
+                node.members().all().stream()
+                        .map(member -> overview.build(member.node()))
+                        .toList()));
+    }
+
+    void room(ApiCall call) throws IOException {
+        call.json(new Responses.StateParts(node.stateUse()));
+    }
+
+    void cluster(ApiCall call) throws IOException {
+        call.json(call.clearance().isGuest() ? overview.viewWithoutReasons() : overview.view());
+    }
+
+    /// Returns when the client disconnects or is too slow, or the node stops.
+    void events(ApiCall call) throws IOException, InterruptedException {
+        String last = Objects.toString(call.request().getHeader("Last-Event-ID"), "");
+        try (EventStream.Subscription subscription = events.subscribe(
+                ApiCall.isNumber(last) ? OptionalLong.of(Long.parseLong(last)) : OptionalLong.empty())) {
+            if (subscription == null) {
+                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many listeners");
+            } else if (call.beginStream("text/event-stream;charset=utf-8")) {
+                for (EventStream.Message next = subscription.next(); next != null; next = subscription.next()) {
+                    send(next, call);
+                }
+            }
+        }
+    }
+
+    private static void send(EventStream.Message message, ApiCall call) throws IOException {
+        Supplier<Object> data = call.clearance().isGuest() ? message.forGuests() : message::data;
+        if (data != null) {
+            ServletOutputStream out = call.response().getOutputStream();
+            out.print("id: " + message.id() + "\nevent: " + message.event() + "\ndata: ");
+            call.line(data.get());
+            out.write('\n');
+            out.flush();
+        }
+    }
+
+    void members(ApiCall call) throws IOException {
+        List<Responses.ListedMember> members = Stream.concat(
+                        node.members().list().stream().map(member -> listed(member, true)),
+                        node.members().learners().stream().map(member -> listed(member, false)))
+                .toList();
+        call.json(new Responses.Roster(members, node.hasJoined()));
+    }
+
+    private Responses.ListedMember listed(Member member, boolean votes) {
+        MemberBuild build = overview.build(member.node());
+        return new Responses.ListedMember(
+                member.node().value(),
+                member.store().value(),
+                member.address().toString(),
+                votes,
+                node.members().witness().equals(Optional.of(member.node())),
+                node.members().isReader(member.node()),
+                build.version(),
+                build.commit());
+    }
+
+    /// @param role     `guest` for a local user who may do as much as on the disk
+    /// @param mayAdd   whether the person may create files in the directory
+    /// @param readOnly why nobody can change files through this node; null if they can
+    private record Me(
+            String name,
+            String role,
+            boolean mayAdd,
+            @Nullable String readOnly) {}
+
+    void me(ApiCall call) throws IOException {
+        Person person = call.person();
+        boolean mayAdd = call.clearance().isGuest() ? call.clearance().mayAdd(call.path()) : person.may(Role.WRITE);
+        call.json(new Me(
+                person.name(),
+                Objects.toString(person.role(), "guest"),
+                mayAdd && node.refusal().isEmpty(),
+                node.refusal().orElse(null)));
+    }
+
+    void tree(ApiCall call) throws IOException, InterruptedException {
+        call.json(node.verification().folders().here());
+    }
+
+    void trace(ApiCall call) throws IOException, InterruptedException {
+        call.json(new Responses.Stages(node.verification().trace().of(call.path())));
+    }
+
+    void path(ApiCall call) throws IOException, InterruptedException {
+        RelativePath path = call.path();
+        if (path.isRoot()) {
+            call.error(HttpServletResponse.SC_BAD_REQUEST, "name a file or directory in the folder");
+            return;
+        }
+        call.json(new Responses.OnServers(
+                path.toString(), node.verification().paths().of(path)));
+    }
+
+    void ignored(ApiCall call) throws IOException {
+        if (call.clearance().isGuest()
+                && node.folderAccess().entry(IGNORE_FILE).isPresent()
+                && !call.clearance().mayRead(IGNORE_FILE)) {
+            call.error(
+                    HttpServletResponse.SC_FORBIDDEN,
+                    "you may not read " + IGNORE_FILE + "; " + FolderAccess.ADMINISTRATORS);
+            return;
+        }
+        call.json(node.ignoreCheck().of(call.path(), call.parameters("type").contains("directory")));
+    }
+}

@@ -1,0 +1,201 @@
+package dev.lockstep.interfaces.api;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.history.edit.Conflict;
+import dev.lockstep.history.edit.Conflicts;
+import dev.lockstep.history.edit.Edits;
+import dev.lockstep.history.edit.FileWriter;
+import dev.lockstep.history.edit.Uploads;
+import dev.lockstep.history.edit.WriteResult;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.AdmissionControl;
+import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.Clearance;
+import dev.lockstep.interfaces.api.request.ETags;
+import dev.lockstep.interfaces.api.request.PathParameter;
+import dev.lockstep.interfaces.node.Editing;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Answers requests that change files: uploads, deletions, restores and conflicts.
+final class WriteResources {
+    private static final int INSUFFICIENT_STORAGE = 507;
+    private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
+    private static final Pattern REST = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
+    private static final int CONFLICTS_USUAL = 1_000;
+    private static final int CONFLICTS_MAX = 20_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Edits edits;
+    private final Uploads uploads;
+
+    WriteResources(Editing editing) {
+        this.edits = editing.edits();
+        this.uploads = editing.uploads();
+    }
+
+    private Edits edits(ApiCall call) {
+        return edits.by(call.person().name());
+    }
+
+    void put(ApiCall call) throws IOException, InterruptedException {
+        HttpServletRequest request = call.request();
+        String upload = request.getHeader("Lockstep-Upload");
+        long length = request.getContentLengthLong();
+        // A short body needs its own bytes and a copy.
+        call.load()
+                .reserve(
+                        length < 0
+                                ? AdmissionControl.UPLOAD_BYTES
+                                : Math.min(
+                                        AdmissionControl.UPLOAD_BYTES,
+                                        4 * Math.min(length, AdmissionControl.UPLOAD_BYTES)));
+        Uploads.Body body = uploads.body(
+                request.getInputStream(), upload == null ? "" : upload(upload, call), offset(request), length);
+        RelativePath path = call.path();
+        tell(
+                edits(call)
+                        .files()
+                        .put(path, body, condition(call), call.clearance().ofNew(path), TIMEOUT),
+                call);
+    }
+
+    /// `curl -C` says by `Content-Range` where the rest of an upload begins.
+    private static long offset(HttpServletRequest request) {
+        String given = request.getHeader("Lockstep-Offset");
+        long offset = ApiCall.number("Lockstep-Offset", given, 0, 0, Long.MAX_VALUE);
+        String range = request.getHeader("Content-Range");
+        if (range == null) {
+            return offset;
+        }
+        Matcher rest = REST.matcher(range);
+        if (request.getHeader("Lockstep-Upload") == null
+                || !rest.matches()
+                || Long.parseLong(rest.group(2)) + 1 != Long.parseLong(rest.group(3))) {
+            throw new IllegalArgumentException(
+                    "a file is written as a whole; Content-Range can only name the rest of a Lockstep-Upload");
+        }
+        if (given != null && offset != Long.parseLong(rest.group(1))) {
+            throw new IllegalArgumentException(
+                    "Content-Range and Lockstep-Offset name different offsets: send one of them");
+        }
+        return Long.parseLong(rest.group(1));
+    }
+
+    private static FileWriter.Condition condition(ApiCall call) {
+        return call.clearance().condition(ETags.condition(call.request()));
+    }
+
+    /// Nobody continues or cancels the upload of somebody else.
+    private static String upload(String name, ApiCall call) {
+        if (!UPLOAD.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "an upload is named by 16 to 64 letters, digits and hyphens, such as a UUID");
+        }
+        return name + " " + call.person().name();
+    }
+
+    void uploaded(ApiCall call) throws IOException {
+        call.json(Map.of("received", uploads.receivedBytes(upload(call.path().toString(), call))));
+    }
+
+    void cancel(ApiCall call) {
+        uploads.cancel(upload(call.path().toString(), call));
+        call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
+    }
+
+    void delete(ApiCall call) throws IOException, InterruptedException {
+        tell(edits(call).files().delete(call.path(), condition(call), TIMEOUT), call);
+    }
+
+    void restore(ApiCall call) throws IOException, InterruptedException {
+        tell(
+                edits(call)
+                        .restorer()
+                        .restore(
+                                call.path(),
+                                ApiCall.revision(call.request()),
+                                condition(call),
+                                call.clearance().ofRestored(call.path()),
+                                call.timeout()),
+                call);
+    }
+
+    void conflicts(ApiCall call) throws IOException, InterruptedException {
+        int limit = (int) call.number("limit", CONFLICTS_USUAL, 1, CONFLICTS_MAX);
+        call.load().awaitTurn();
+        Clearance sender = call.clearance();
+        List<Conflict> shown = edits.conflicts().list(limit).stream()
+                .filter(one -> !sender.isGuest() || sender.maySee(PathParameter.shown(one.copy()), true))
+                .toList();
+        call.json(new Responses.Copies(shown));
+    }
+
+    void settle(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.Decide asked = call.body(RequestBodies.Decide.class);
+        Conflicts.Settlement settlement = new Conflicts.Settlement(
+                PathParameter.shown(asked.copy()),
+                Revision.parse(asked.copyRevision()),
+                Optional.ofNullable(asked.fileRevision()).map(Revision::parse),
+                keep(asked.keep()));
+        WriteResult result = edits(call).conflicts().settle(settlement, TIMEOUT);
+        if (result instanceof WriteResult.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
+            call.json(Map.of("path", kept.toString()));
+        } else {
+            tell(result, call);
+        }
+    }
+
+    private static Conflicts.Keep keep(String word) {
+        return switch (word) {
+            case "file" -> Conflicts.Keep.FILE;
+            case "copy" -> Conflicts.Keep.COPY;
+            case "both" -> Conflicts.Keep.BOTH;
+            default -> throw new IllegalArgumentException("keep is 'file', 'copy' or 'both'");
+        };
+    }
+
+    static void tell(WriteResult result, ApiCall call) throws IOException {
+        switch (result) {
+            case WriteResult.Done(RelativePath path, Optional<Revision> revision, boolean isNew) -> {
+                if (revision.isEmpty()) {
+                    call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
+                    return;
+                }
+                call.response().setHeader("ETag", ETags.of(revision.get()));
+                Map<String, String> shown = new LinkedHashMap<>();
+                shown.put("path", path.toString());
+                shown.put("revision", revision.get().toString());
+                call.json(isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK, shown);
+            }
+            case WriteResult.Restored(RelativePath path, Revision revision, Revision from) -> {
+                call.response().setHeader("ETag", ETags.of(revision));
+                call.json(new Responses.Restoration(path.toString(), revision.toString(), from.toString()));
+            }
+            case WriteResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
+            case WriteResult.Stale(RelativePath path, Optional<Revision> current) ->
+                call.error(
+                        HttpServletResponse.SC_PRECONDITION_FAILED,
+                        current.map(revision -> path + " has revision " + revision + " now")
+                                .orElse("nothing is at " + path + " now"));
+            case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
+            case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case WriteResult.NoRoom() ->
+                call.error(INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
+            case WriteResult.NotInTime(boolean mayHappen) ->
+                call.error(
+                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                        mayHappen ? "not decided in time; it may still take effect" : "no quorum; nothing was done");
+        }
+    }
+}

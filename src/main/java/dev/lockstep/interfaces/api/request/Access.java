@@ -1,0 +1,177 @@
+package dev.lockstep.interfaces.api.request;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.state.CheckedFile;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Access to this node's API from other machines: credentials that programs send with every request, one-time
+/// links for signing in a browser, and browser sessions. Stores digests, never the secrets. Thread-safe.
+public final class Access {
+    static final Duration LINK_LIFE = Duration.ofMinutes(5);
+    public static final Duration SESSION_LIFE = Duration.ofHours(12);
+    private static final int REMEMBERED_MAX = 1000;
+    private static final int CREDENTIALS_MAX = 1000;
+    private static final int SECRET_BYTES = 32;
+    private static final Pattern SECRET = Pattern.compile("[0-9a-f]{" + 2 * SECRET_BYTES + "}");
+    private static final String FILE = "access";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    private final DurableFiles files;
+    private final Path state;
+    private final InstantSource clock;
+    private final Map<String, Credential> credentials = new TreeMap<>();
+    private final Map<Digest, Ticket> links = new LinkedHashMap<>();
+    private final Map<Digest, Ticket> sessions = new LinkedHashMap<>();
+
+    private record Credential(Role role, Digest secret) {}
+
+    private record Ticket(Person person, long untilMillis) {}
+
+    private Access(DurableFiles files, Path state, InstantSource clock) {
+        this.files = files;
+        this.state = state;
+        this.clock = clock;
+    }
+
+    /// @param state the node's state directory, which contains the credentials
+    public static Access open(DurableFiles files, Path state, InstantSource clock) throws IOException {
+        Access access = new Access(files, state, clock);
+        CheckedFile.read(state, FILE).orElse("").lines().forEach(line -> {
+            String[] words = line.split(" ");
+            access.credentials.put(words[0], new Credential(Role.parse(words[1]), Digest.parse(words[2])));
+        });
+        return access;
+    }
+
+    /// The name of the session's cookie. With this prefix, browsers accept it only over TLS and only from this host.
+    /// They send it to all ports (RFC 6265, section 8.5), so each folder of a server has a name of its own.
+    public String cookie() {
+        return "__Host-lockstep-" + HexFormat.of().toHexDigits(state.toString().hashCode());
+    }
+
+    /// Creates a credential, or replaces the one with this name. Durable on return.
+    ///
+    /// @return the secret, which is not stored
+    public String add(String name, Role role) throws IOException {
+        return add(name, role, secret());
+    }
+
+    /// The same with the secret that another folder of this server has made.
+    public synchronized String add(String name, Role role, String secret) throws IOException {
+        requireName(name);
+        if (!SECRET.matcher(secret).matches()) {
+            throw new IllegalArgumentException("a secret is one that `lockstep access add` has printed");
+        }
+        if (ofSecret(secret).filter(owner -> !owner.name().equals(name)).isPresent()) {
+            throw new IllegalArgumentException("another credential has this secret");
+        }
+        if (credentials.size() >= CREDENTIALS_MAX && !credentials.containsKey(name)) {
+            throw new IllegalArgumentException("there are " + CREDENTIALS_MAX + " credentials: remove one first");
+        }
+        credentials.put(name, new Credential(role, digest(secret)));
+        write();
+        return secret;
+    }
+
+    private static void requireName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("a name has up to 64 letters, digits, dots, hyphens and underscores");
+        }
+    }
+
+    /// @return whether the credential existed
+    public synchronized boolean remove(String name) throws IOException {
+        boolean wasThere = credentials.remove(name) != null;
+        write();
+        return wasThere;
+    }
+
+    /// Roles by name.
+    public synchronized Map<String, String> list() {
+        Map<String, String> roles = new TreeMap<>();
+        credentials.forEach(
+                (name, credential) -> roles.put(name, credential.role().toString()));
+        return roles;
+    }
+
+    private void write() throws IOException {
+        StringBuilder text = new StringBuilder();
+        credentials.forEach((name, credential) -> text.append(name)
+                .append(' ')
+                .append(credential.role())
+                .append(' ')
+                .append(credential.secret())
+                .append('\n'));
+        CheckedFile.write(files, state, FILE, text.toString());
+    }
+
+    /// The program with this credential.
+    synchronized Optional<Person> ofSecret(String secret) {
+        Digest shown = digest(secret);
+        return credentials.entrySet().stream()
+                .filter(one -> one.getValue().secret().equals(shown))
+                .map(one -> new Person(one.getKey(), one.getValue().role()))
+                .findFirst();
+    }
+
+    /// @return the secret of a link that signs in one browser, once
+    public synchronized String link(Person person) {
+        requireName(person.name());
+        return remember(links, person, LINK_LIFE);
+    }
+
+    /// Uses a link, which works only once.
+    ///
+    /// @return the secret of the new session; empty if the link was used before or has expired
+    public synchronized Optional<String> signIn(String link) {
+        Optional<Person> person = known(links, link);
+        links.remove(digest(link));
+        return person.map(allowed -> remember(sessions, allowed, SESSION_LIFE));
+    }
+
+    /// The person at a signed-in browser.
+    synchronized Optional<Person> ofSession(String session) {
+        return known(sessions, session);
+    }
+
+    private String remember(Map<Digest, Ticket> tickets, Person person, Duration life) {
+        tickets.values().removeIf(ticket -> ticket.untilMillis() < clock.millis());
+        if (tickets.size() >= REMEMBERED_MAX) {
+            Iterator<Digest> oldest = tickets.keySet().iterator();
+            oldest.next();
+            oldest.remove();
+        }
+        String secret = secret();
+        tickets.put(digest(secret), new Ticket(person, clock.millis() + life.toMillis()));
+        return secret;
+    }
+
+    private Optional<Person> known(Map<Digest, Ticket> tickets, String secret) {
+        return Optional.ofNullable(tickets.get(digest(secret)))
+                .filter(ticket -> ticket.untilMillis() >= clock.millis())
+                .map(Ticket::person);
+    }
+
+    private static Digest digest(String secret) {
+        return Digest.of(Bytes.utf8(secret));
+    }
+
+    private static String secret() {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
+    }
+}

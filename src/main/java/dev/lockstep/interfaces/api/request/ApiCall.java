@@ -1,0 +1,230 @@
+package dev.lockstep.interfaces.api.request;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.interfaces.api.json.RecordJson;
+import dev.lockstep.interfaces.api.json.Responses;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// One admitted request and its response. Every JSON answer leaves through this class, which gives a guest only the
+/// fields that the route lists. Used by the thread of the request.
+public final class ApiCall {
+    public static final String INDEX = "Lockstep-Index";
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+    private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
+    private static final long TIMEOUT_MILLIS_DEFAULT = 30_000;
+
+    private final HttpServletRequest request;
+    private final HttpServletResponse response;
+    private final Authorizer.Pass pass;
+    private final AdmissionControl.Share load;
+    private final JsonNode body;
+
+    /// @param body of a POST request; an empty object for other methods
+    public ApiCall(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Authorizer.Pass pass,
+            AdmissionControl.Share load,
+            JsonNode body) {
+        this.request = request;
+        this.response = response;
+        this.pass = pass;
+        this.load = load;
+        this.body = body;
+    }
+
+    // --- the request ---
+
+    public HttpServletRequest request() {
+        return request;
+    }
+
+    public Person person() {
+        return pass.person();
+    }
+
+    public Clearance clearance() {
+        return pass.clearance();
+    }
+
+    public AdmissionControl.Share load() {
+        return load;
+    }
+
+    public boolean isHead() {
+        return request.getMethod().equals("HEAD");
+    }
+
+    /// The path after the name of the resource.
+    public RelativePath path() {
+        return PathParameter.of(request);
+    }
+
+    public Optional<String> parameter(String name) {
+        return Optional.ofNullable(request.getParameter(name));
+    }
+
+    public List<String> parameters(String name) {
+        String[] values = request.getParameterValues(name);
+        return values == null ? List.of() : List.of(values);
+    }
+
+    public boolean isSet(String parameter) {
+        return Boolean.parseBoolean(request.getParameter(parameter));
+    }
+
+    /// A parameter, cut to its range.
+    public long number(String name, long usual, long least, long most) {
+        return number(name, request.getParameter(name), usual, least, most);
+    }
+
+    public static long number(String name, @Nullable String given, long usual, long least, long most) {
+        if (given == null) {
+            return usual;
+        }
+        if (!isNumber(given)) {
+            throw new IllegalArgumentException(name + " is a number from " + least + " to " + most);
+        }
+        return Math.clamp(Long.parseLong(given), least, most);
+    }
+
+    public static boolean isNumber(String text) {
+        return NUMBER.matcher(text).matches();
+    }
+
+    public static Optional<Revision> revision(HttpServletRequest request) {
+        return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
+    }
+
+    /// @param type one of `RequestBodies`
+    public <T extends Record> T body(Class<T> type) {
+        return RecordJson.read(body, type);
+    }
+
+    /// @param value of the field `name` in the body
+    public static String required(String name, String value) {
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException("the body must name a " + name);
+        }
+        return value;
+    }
+
+    public Duration timeout() {
+        long millis = body.path("timeoutMillis").asLong(TIMEOUT_MILLIS_DEFAULT);
+        return Duration.ofMillis(Math.clamp(millis, 1, TIMEOUT_MILLIS_MAX));
+    }
+
+    // --- the response ---
+
+    public HttpServletResponse response() {
+        return response;
+    }
+
+    public void json(Object value) throws IOException {
+        json(HttpServletResponse.SC_OK, value);
+    }
+
+    public void json(int status, Object value) throws IOException {
+        byte[] bytes = serialize(value);
+        load.endTurn();
+        load.reserve(bytes.length);
+        send(response, status, bytes);
+    }
+
+    /// Sends one of many JSON objects on a line.
+    public void line(Object value) throws IOException {
+        response.getOutputStream().write(serialize(value));
+        response.getOutputStream().write('\n');
+    }
+
+    private byte[] serialize(Object value) {
+        JsonMapper json = JsonMapper.shared();
+        Fields shown = pass.shown();
+        return json.writeValueAsBytes(shown == null ? value : shown.shown(json.valueToTree(value)));
+    }
+
+    public void error(int status, String reason) throws IOException {
+        load.endTurn();
+        error(response, status, reason);
+    }
+
+    public static void error(HttpServletResponse response, int status, String reason) throws IOException {
+        send(response, status, JsonMapper.shared().writeValueAsBytes(new Responses.Failure(reason)));
+    }
+
+    private static void send(HttpServletResponse response, int status, byte[] json) throws IOException {
+        response.setStatus(status);
+        response.setContentType("application/json;charset=utf-8");
+        response.getOutputStream().write(json);
+    }
+
+    public void text(int status, String text) throws IOException {
+        response.setStatus(status);
+        response.setContentType("text/plain;charset=utf-8");
+        response.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Begins an answer of unknown length.
+    ///
+    /// @return false for `HEAD`, whose answer is complete and names no length (RFC 9110, section 8.6)
+    public boolean beginStream(String type) throws IOException {
+        response.setContentType(type);
+        if (isHead()) {
+            response.flushBuffer();
+        }
+        return !isHead();
+    }
+
+    /// An action that may return a command to run on another server.
+    @FunctionalInterface
+    public interface Instructing {
+        Optional<String> run() throws IOException, InterruptedException;
+    }
+
+    @FunctionalInterface
+    public interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// An action that returns its answer.
+    @FunctionalInterface
+    public interface Report {
+        Record run() throws IOException, InterruptedException;
+    }
+
+    /// Answers 409 with the reason if the action fails.
+    public void report(Report action) throws IOException, InterruptedException {
+        Record answer;
+        try {
+            answer = action.run();
+        } catch (IOException refused) {
+            error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
+            return;
+        }
+        json(answer);
+    }
+
+    public void act(Instructing action) throws IOException, InterruptedException {
+        report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
+    }
+
+    /// Like [#act], without a command.
+    public void perform(Action action) throws IOException, InterruptedException {
+        act(() -> {
+            action.run();
+            return Optional.empty();
+        });
+    }
+}

@@ -1,0 +1,66 @@
+package dev.lockstep.interfaces.api.request;
+
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.SocketTable;
+import dev.lockstep.interfaces.node.checks.FolderAccess;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import jdk.net.ExtendedSocketOptions;
+import org.eclipse.jetty.ee11.servlet.ServletContextRequest;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.server.ConnectionMetaData;
+
+/// Finds the local user of each connection to the loopback address or the Unix socket. The kernel is asked when
+/// the connection is accepted: later, the client may have closed it, and another user may have its port.
+/// Thread-safe.
+public final class Callers implements Connection.Listener {
+    private static final String CALLER = "dev.lockstep.caller";
+    private static final Executor ASKING =
+            task -> Thread.ofVirtual().name("caller").start(task);
+
+    private final SocketTable sockets = new SocketTable(Machine.real());
+    private final FolderAccess access;
+
+    private record Caller(CompletableFuture<OptionalInt> user) {}
+
+    public Callers(FolderAccess access) {
+        this.access = access;
+    }
+
+    @Override
+    public void onOpened(Connection connection) {
+        if (connection instanceof ConnectionMetaData accepted
+                && connection.getEndPoint() instanceof SocketChannelEndPoint end) {
+            accepted.setAttribute(
+                    CALLER, new Caller(CompletableFuture.supplyAsync(() -> user(end.getChannel()), ASKING)));
+        }
+    }
+
+    private OptionalInt user(SocketChannel channel) {
+        try {
+            return channel.getRemoteAddress() instanceof InetSocketAddress peer
+                            && channel.getLocalAddress() instanceof InetSocketAddress local
+                    ? sockets.userAt(peer, local)
+                    : access.id(
+                            channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user());
+        } catch (IOException closed) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /// @return empty if unknown
+    OptionalInt user(HttpServletRequest request) {
+        return ServletContextRequest.getServletContextRequest(request)
+                                .getConnectionMetaData()
+                                .getAttribute(CALLER)
+                        instanceof Caller caller
+                ? caller.user().join()
+                : OptionalInt.empty();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.lockstep.interfaces.cli;
+
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Texts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Generates the man pages, the page of commands and the completion from the commands' help texts.
+@Command(
+        name = "describe",
+        hidden = true,
+        description = "Print the man page, docs/commands.md or the completion for bash.")
+final class DescribeCommand implements Callable<Integer> {
+    @Option(names = "--completion", description = "Print the completion for bash.")
+    private boolean isCompletion;
+
+    @Option(names = "--markdown", description = "Print docs/commands.md.")
+    private boolean isMarkdown;
+
+    @Option(names = "--man", paramLabel = "DIR", description = "Write all man pages into this directory.")
+    private @Nullable Path manDirectory;
+
+    @Override
+    public Integer call() throws IOException {
+        CommandLine program = LockstepCommand.withAllCommands();
+        if (manDirectory != null) {
+            Files.createDirectories(manDirectory);
+            for (Map.Entry<String, String> page : ManPages.of(program).entrySet()) {
+                Files.writeString(manDirectory.resolve(page.getKey()), page.getValue());
+            }
+        } else if (isCompletion) {
+            System.out.print(Texts.read("completion/bash"));
+        } else {
+            System.out.print(isMarkdown ? CommandsPage.of(program) : ManPages.overview(program));
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,136 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "access",
+        description = "List the credentials for this node's API on other machines, or change them.",
+        subcommands = {AccessCommand.Add.class, AccessCommand.Remove.class})
+public final class AccessCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            ApiClient.Answer response = client.get("/v1/access");
+            List<Responses.Granted> all =
+                    response.as(Responses.Credentials.class).access();
+            if (isJson) {
+                System.out.println(response.text());
+                return ExitCode.OK;
+            }
+            for (Responses.Granted one : all) {
+                System.out.printf("%-20s %s%n", one.name(), one.role());
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    @Command(
+            name = "add",
+            description = "Create a credential and print its secret, which is not stored. A program sends it as"
+                    + " `Authorization: Bearer SECRET`. Replaces the credential with the same name.")
+    static final class Add implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NAME", description = "Name of the program or person that uses it.")
+        private String name = "";
+
+        @Option(names = "--role", required = true, description = "Its permissions: read, write or admin.")
+        private String role = "";
+
+        @Option(names = "--all-folders", description = "One secret for all folders that this server has now.")
+        private boolean isForAll;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return ApiOptions.guarded(() -> {
+                // Nothing changes unless all nodes answer.
+                List<ApiClient> nodes = new ArrayList<>();
+                for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
+                    nodes.add(one.connect());
+                }
+                try {
+                    System.out.println(add(nodes));
+                    return ExitCode.OK;
+                } catch (ApiClient.Refused refused) {
+                    throw new IOException(refused.getMessage(), refused);
+                }
+            });
+        }
+
+        /// @return the secret, which the first node makes
+        private String add(List<ApiClient> nodes) throws IOException {
+            String secret = "";
+            for (ApiClient node : nodes) {
+                Responses.Done added = node.post("/v1/access/add", new RequestBodies.Grant(name, role, secret), TIMEOUT)
+                        .as(Responses.Done.class);
+                String taken = Objects.requireNonNullElse(added.command(), "");
+                if (!secret.isEmpty() && !secret.equals(taken)) {
+                    throw new IOException("the node at " + node.address()
+                            + " is an older build: restart it, then repeat this command");
+                }
+                secret = taken;
+            }
+            return secret;
+        }
+    }
+
+    @Command(name = "remove", description = "Revoke a credential, with immediate effect.")
+    static final class Remove implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NAME", description = "Name of the credential.")
+        private String name = "";
+
+        @Option(names = "--all-folders", description = "Revoke it for each folder of this server that has it.")
+        private boolean isForAll;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (!isForAll) {
+                return api.run(node -> remove(node, ""));
+            }
+            int code = ExitCode.OK;
+            for (ApiOptions one : api.ofAllFolders()) {
+                String where = " for " + Folders.name(one.configuration());
+                code = ExitCode.worse(code, one.run(node -> isKnown(node) ? remove(node, where) : ExitCode.OK));
+            }
+            return code;
+        }
+
+        private boolean isKnown(ApiClient node) throws IOException {
+            return node.get("/v1/access").as(Responses.Credentials.class).access().stream()
+                    .anyMatch(one -> one.name().equals(name));
+        }
+
+        private int remove(ApiClient node, String where) throws IOException {
+            return ApiOptions.print(
+                    node.post("/v1/access/remove", new RequestBodies.Revoke(name), TIMEOUT),
+                    "the credential of " + name + " has ended" + where);
+        }
+    }
+}

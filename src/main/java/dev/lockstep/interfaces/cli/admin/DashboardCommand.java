@@ -1,0 +1,126 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "dashboard",
+        description =
+                "Print the address of the dashboard. If other machines can reach it, the address also"
+                        + " signs in one browser, once, within five minutes: for all folders of this server, or for one with --folder, --role or --name.")
+public final class DashboardCommand implements Callable<Integer> {
+    private static final String LINK = "/v1/access/link";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--role",
+            description =
+                    "Permissions of the browser that it signs in: read, write or admin (default: ${DEFAULT-VALUE}).")
+    private String role = "admin";
+
+    @Option(
+            names = "--name",
+            description = "Of the person at that browser, for the journal (default: ${DEFAULT-VALUE}).")
+    private String name = "browser";
+
+    @Option(
+            names = "--all-folders",
+            description =
+                    "Print a line for each folder of this server: its path and an address that signs in for all of them.")
+    private boolean isForAll;
+
+    @Spec
+    private @Nullable CommandSpec command;
+
+    /// @param secret empty if the folder has no address for other machines, and so no sign-in
+    private record Link(String folder, String page, String secret) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        List<Link> links = new ArrayList<>();
+        int code = api.run(node -> add(node, links));
+        if (isForAll
+                || (!isForSomebodyElse()
+                        && links.stream().anyMatch(link -> !link.secret().isEmpty()))) {
+            for (ApiOptions other : api.ofAllFolders().stream().skip(1).toList()) {
+                int ofOther = other.run(node -> add(node, links));
+                code = isForAll ? ExitCode.worse(code, ofOther) : code;
+            }
+        }
+        if (isForAll) {
+            links.forEach(link -> System.out.println(link.folder() + "  " + address(link, links)));
+        } else if (!links.isEmpty()) {
+            System.out.println(address(links.getFirst(), links));
+            links.stream()
+                    .skip(1)
+                    .forEach(link -> LogFormat.tell(
+                            link.secret().isEmpty()
+                                    ? link.folder()
+                                            + " has no https address, so other machines cannot open its page; see docs/folders.md"
+                                    : "the link also signs in for " + link.folder()));
+        }
+        return code;
+    }
+
+    /// Such a link is handed on, so it covers further folders only on request.
+    private boolean isForSomebodyElse() {
+        ParseResult typed = Objects.requireNonNull(command).commandLine().getParseResult();
+        return typed.hasMatchedOption("--role") || typed.hasMatchedOption("--name");
+    }
+
+    private int add(ApiClient node, List<Link> links) throws IOException {
+        String link;
+        try {
+            Responses.Done made = node.post(LINK, new RequestBodies.SignIn(role, name), TIMEOUT)
+                    .as(Responses.Done.class);
+            link = Objects.requireNonNullElse(made.command(), "");
+        } catch (ApiClient.Refused refused) {
+            if (isForAll) {
+                throw refused;
+            }
+            LogFormat.tell(String.valueOf(refused.getMessage()));
+            return ExitCode.FAILED;
+        }
+        // The first folder's link does not wait for the status of a busy node.
+        String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
+        int query = link.indexOf('?');
+        links.add(
+                query < 0
+                        ? new Link(folder, link, "")
+                        : new Link(folder, link.substring(0, query), link.substring(query + 1)));
+        return ExitCode.OK;
+    }
+
+    /// Its own secret comes first, because a node of an older build reads only that one.
+    private static String address(Link own, List<Link> all) {
+        return own.secret().isEmpty()
+                ? own.page()
+                : Stream.concat(Stream.of(own), all.stream())
+                        .map(Link::secret)
+                        .filter(secret -> !secret.isEmpty())
+                        .distinct()
+                        .collect(Collectors.joining("&", own.page() + "?", ""));
+    }
+}

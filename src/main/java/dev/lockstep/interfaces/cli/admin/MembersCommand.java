@@ -1,0 +1,147 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "members",
+        description = "List the members, or change them, one at a time and on any member.",
+        subcommands = {
+            MembersCommand.Remove.class,
+            MembersCommand.Replace.class,
+            MembersCommand.At.class,
+        })
+public final class MembersCommand implements Callable<Integer> {
+    public static final String REMOVED = " is no member any more";
+
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final String FORCE = "Go on even if the majority or the last copies of files are lost with NODE.";
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            if (isJson) {
+                // The node then asks the members for their builds.
+                var _ = client.get("/v1/cluster");
+            }
+            ApiClient.Answer response = client.get("/v1/members");
+            List<Responses.ListedMember> members =
+                    response.as(Responses.Roster.class).members();
+            if (isJson) {
+                System.out.println(response.text());
+            } else {
+                for (Responses.ListedMember member : members) {
+                    System.out.printf(
+                            "%-12s %-22s %-8s store %s%n",
+                            member.node(),
+                            member.address(),
+                            member.witness()
+                                    ? "witness"
+                                    : member.votes() ? "votes" : member.reader() ? "reads" : "learns",
+                            member.store());
+                }
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    @Command(
+            name = "remove",
+            description =
+                    "Remove NODE from the cluster, once the others hold its files. Its folder is left unchanged and no longer replicated.")
+    static final class Remove implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String node = "";
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.run(client -> remove(client, node, isForced));
+        }
+    }
+
+    @Command(
+            name = "replace",
+            description = "Replace the lost state of NODE, so that it can return with an empty state directory.")
+    static final class Replace implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String node = "";
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.submit(
+                    "/v1/members/replace",
+                    new RequestBodies.Dismiss(node, isForced),
+                    CHANGE_TIMEOUT,
+                    "the old store of " + node + " is out; start " + node
+                            + " with its usual command and it joins again");
+        }
+    }
+
+    @Command(
+            name = "address",
+            description =
+                    "Set the address of NODE. Needed only if NODE cannot reach any member: normally it announces its"
+                            + " address when it starts.")
+    static final class At implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
+        private String node = "";
+
+        @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Its new address.")
+        private String address = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.submit(
+                    "/v1/members/address",
+                    new RequestBodies.Readdress(node, address),
+                    CHANGE_TIMEOUT,
+                    node + " is looked for at " + address);
+        }
+    }
+
+    public static int remove(ApiClient client, String node, boolean isForced) throws IOException {
+        ApiClient.Answer answer =
+                client.post("/v1/members/remove", new RequestBodies.Dismiss(node, isForced), CHANGE_TIMEOUT);
+        if (answer.statusCode() == HttpURLConnection.HTTP_OK
+                && Boolean.FALSE.equals(answer.as(Responses.Done.class).changed())) {
+            LogFormat.tell(LogFormat.UNCHANGED + node + " was removed before");
+            return ExitCode.OK;
+        }
+        return ApiOptions.print(answer, node + REMOVED);
+    }
+}

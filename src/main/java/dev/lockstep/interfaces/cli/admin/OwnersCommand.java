@@ -1,0 +1,80 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.OwnerKinds;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "owners",
+        description = "Show whether the cluster replicates owners by name or by number, or switch to numbers for good.")
+public final class OwnersCommand implements Callable<Integer> {
+    private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "KIND",
+            description = "numbers: root stays root, and directories keep their setgid and sticky bits.")
+    private String kind = "";
+
+    @Option(
+            names = "--convert",
+            description =
+                    "With numbers: give older files everywhere the owners and bits that they have on this server.")
+    private boolean isConverting;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return ApiOptions.guarded(() -> {
+            boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
+            if (isConverting && !isNumbers) {
+                throw new IllegalArgumentException("--convert needs numbers: lockstep owners numbers --convert");
+            }
+            return isNumbers ? agree(api.connect()) : show(api.connect());
+        });
+    }
+
+    private int show(ApiClient client) throws IOException {
+        String now = client.get("/v1/owners").as(Responses.OwnerKind.class).owners();
+        if (!kind.isEmpty() && !kind.equals(now)) {
+            throw new IOException("this cluster replicates owners by number, and cannot return to names");
+        }
+        System.out.println(kind.isEmpty() ? now : "unchanged: owners are replicated by name");
+        return ExitCode.OK;
+    }
+
+    private int agree(ApiClient client) throws IOException {
+        ApiClient.Answer response = client.post(
+                "/v1/owners/numbers",
+                new RequestBodies.UseNumbers(isConverting),
+                isConverting ? CONVERT_TIMEOUT : AGREE_TIMEOUT);
+        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(response.refusal().getMessage());
+        }
+        Responses.NumbersUsed answer = response.as(Responses.NumbersUsed.class);
+        System.out.println((answer.changed() ? "changed" : "unchanged")
+                + ": owners are replicated by number"
+                + (isConverting ? "; entries converted: " + answer.converted() : ""));
+        long left = Objects.requireNonNullElse(answer.left(), 0L);
+        if (left > 0) {
+            System.err.println("lockstep: warning: entries not converted: " + left + ". They are being changed, or"
+                    + " lack their owner here (see lockstep status): repeat the command, here or on another server");
+        }
+        return ExitCode.OK;
+    }
+}

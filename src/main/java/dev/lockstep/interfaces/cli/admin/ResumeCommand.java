@@ -1,0 +1,81 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.overview.ClusterView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "resume",
+        description =
+                "End the halt on a server where too many files are missing, or whose folder was restored to an older state.")
+public final class ResumeCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--deletions",
+            description = "The missing files were deleted on purpose: delete them on all servers.")
+    private boolean isDeletions;
+
+    @Option(
+            names = "--restore",
+            description = "Take the missing and outdated files again from the other servers. Local edits are kept.")
+    private boolean isRestore;
+
+    @Option(
+            names = "--rollback",
+            description = "The folder was restored on purpose: give all servers its files, and delete newer ones.")
+    private boolean isRollback;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (Stream.of(isDeletions, isRestore, isRollback)
+                        .filter(isGiven -> isGiven)
+                        .count()
+                != 1) {
+            LogFormat.tell(
+                    "say what becomes of the missing files: either --restore or --deletions, or --rollback for a restored folder");
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.runOnAll(nodes -> {
+            for (ApiClient node : nodes) {
+                if (node.status().deletionsHalted() != null) {
+                    return resume(node);
+                }
+            }
+            for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
+                if (other.halted()) {
+                    LogFormat.tell("nothing is halted here: type this command on " + other.node());
+                    return ExitCode.FAILED;
+                }
+            }
+            return resume(nodes.getFirst());
+        });
+    }
+
+    private int resume(ApiClient node) throws IOException {
+        if (isRollback) {
+            return post(
+                    node, "rollback", "all servers get the files of this folder; the newer ones stay in the history");
+        }
+        return isRestore
+                ? post(node, "restore", "the missing files are placed again; lockstep status shows how far")
+                : post(node, "resume", "deletions go on");
+    }
+
+    private static int post(ApiClient node, String order, String done) throws IOException {
+        return ApiOptions.print(node.post("/v1/deletions/" + order, new RequestBodies.Empty(), TIMEOUT), done);
+    }
+}

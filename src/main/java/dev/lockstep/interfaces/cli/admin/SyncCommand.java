@@ -1,0 +1,173 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.history.verify.GatherReport;
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.history.verify.SyncReport;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
+public final class SyncCommand implements Callable<Integer> {
+    private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
+    /// In a shorter round the servers could not even answer.
+    private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
+    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    /// The API's limit for one request.
+    private static final Duration ROUND_MAX = Duration.ofHours(1);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--all", description = "Also wait until every node has written them.")
+    private boolean isEverywhere;
+
+    @Option(
+            names = "--up",
+            description =
+                    "Also wait until every server that answers has written them. The others are listed, and follow when"
+                            + " they are back; so are files that a server cannot write.")
+    private boolean isUp;
+
+    @Option(
+            names = "--from-all",
+            description =
+                    "Instead, wait until this folder has what every server that answers has saved at PATH or below it."
+                            + " The others are listed.")
+    private boolean isFromAll;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PATH",
+            description =
+                    "With --from-all: a directory or a file, which need not exist yet (default: the whole folder).")
+    private @Nullable String path;
+
+    @Option(
+            names = "--scan",
+            description =
+                    "Compare the whole folder first, to find changes without events, such as writes through mmap.")
+    private boolean isScan;
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 30;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (isFromAll ? isEverywhere || isUp : path != null) {
+            System.err.println(
+                    isFromAll
+                            ? "lockstep: --from-all waits for this folder, --all and --up for the others: give one of them"
+                            : "lockstep: a path is for --from-all: add that, or leave out " + path);
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.run(isFromAll ? this::gather : this::commit);
+    }
+
+    /// Asks in rounds of doubling length, and prints the awaited files after each.
+    private int gather(ApiClient client) throws IOException {
+        String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
+        long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        for (Duration round = FIRST_ROUND; ; round = shorter(round.multipliedBy(2), ROUND_MAX)) {
+            long begun = System.nanoTime();
+            long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
+            ApiClient.Answer response =
+                    client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ANSWER_MAX));
+            if (response.statusCode() == 404) {
+                throw new IOException("the node runs an older build, which lacks --from-all: restart it with this one");
+            }
+            GatherReport report = response.as(GatherReport.class);
+            // An early failure is one that waiting does not mend.
+            boolean isEarly = Duration.ofNanos(System.nanoTime() - begun).toMillis() < millis;
+            if (report.done() || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
+                return gathered(response, report);
+            }
+            report.unsettled().forEach(line -> System.err.println("lockstep: waiting: " + line));
+        }
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private int gathered(ApiClient.Answer response, GatherReport report) throws IOException {
+        if (isJson) {
+            System.out.println(response.text());
+        } else if (report.done()) {
+            System.out.println((path == null ? "the folder" : path) + " is here up to log index " + report.index()
+                    + ", from every server that answers");
+        }
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer: what it has not sent yet is missing here");
+        }
+        for (String server : report.older()) {
+            System.err.println(
+                    "lockstep: " + server + " runs an older build, so the wait is for all changes in its folder");
+        }
+        return settled(report.done(), report.unsettled());
+    }
+
+    private int commit(ApiClient client) throws IOException {
+        RequestBodies.Sync asked = new RequestBodies.Sync(isEverywhere, isUp, isScan, timeoutSeconds * 1000L);
+        ApiClient.Answer response = client.post("/v1/sync", asked, Duration.ofSeconds(2L * timeoutSeconds));
+        SyncReport report = response.as(SyncReport.class);
+        if (isJson) {
+            System.out.println(response.text());
+        } else if (report.done()) {
+
+            System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
+        }
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer, and gets it when it is back");
+        }
+        for (String server : report.joining()) {
+            System.err.println("lockstep: " + server + " is still joining, and was not waited for");
+        }
+        for (PathProblem file : report.changing()) {
+            System.err.println("lockstep: " + (file.path().isEmpty() ? "a file" : file.path())
+                    + " is not committed: it " + file.reason());
+        }
+        for (SyncReport.Unplaced file : report.unplaced()) {
+            System.err.println("lockstep: " + file.node() + " cannot write "
+                    + (file.path().isEmpty() ? "a file" : file.path()) + ", and tries again: "
+                    + file.reason());
+        }
+        return settled(report.done(), report.unsettled());
+    }
+
+    /// The folders that have the changes, as the end of a sentence.
+    static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
+        List<String> skipped = new ArrayList<>(report.joining());
+        if (isEverywhere) {
+            skipped.addAll(report.absent());
+            return skipped.isEmpty() ? ", in every folder" : ", on all members except " + String.join(", ", skipped);
+        }
+        String except = skipped.isEmpty() ? "" : ", except " + String.join(", ", skipped);
+        return isUp ? ", in the folder of every server that answers" + except : "";
+    }
+
+    private static int settled(boolean isDone, List<String> unsettled) {
+        unsettled.forEach(line -> System.err.println("lockstep: not settled: " + line));
+        return isDone ? ExitCode.OK : ExitCode.NOT_IN_TIME;
+    }
+}

@@ -1,0 +1,77 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.status.EditTrace;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "trace",
+        description = "Show the stages that the last edits of a file passed on each node, with their durations.")
+public final class TraceCommand implements Callable<Integer> {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", description = "Path in the folder.")
+    private String path = "";
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
+            List<EditTrace.TracedStage> stages =
+                    response.as(Responses.Stages.class).stages();
+            printServers(client);
+            if (stages.isEmpty()) {
+                System.err.println(
+                        "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");
+                return ExitCode.NOT_FOUND;
+            }
+            if (isJson) {
+                System.out.println(response.text());
+                return ExitCode.OK;
+            }
+            System.out.printf("%-14s %-12s %-8s %12s%n", "ENDED", "NODE", "STAGE", "TOOK");
+            for (EditTrace.TracedStage stage : stages) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "%-14s %-12s %-8s %9.1f ms%n",
+                        TIME.format(Instant.ofEpochMilli(stage.ended()).atZone(ZoneId.systemDefault())),
+                        stage.node(),
+                        stage.stage(),
+                        stage.tookMillis());
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    /// On standard error, so that scripts read the table alone.
+    private void printServers(ApiClient client) throws IOException {
+        try {
+            client.get("/v1/state/" + PathArgument.uri(path, client))
+                    .as(Responses.OnServers.class)
+                    .servers()
+                    .forEach(server -> System.err.println(server.line()));
+        } catch (ApiClient.Refused olderNode) {
+            // A node of version 1.0 has only the table.
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "transfer-leader", description = "Make NODE the leader, until the next election or for good.")
+public final class TransferLeaderCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Name of the new leader.")
+    private String node = "";
+
+    @Option(names = "--pin", description = "Let NODE lead whenever it is there and up to date.")
+    private boolean isPinned;
+
+    @Option(names = "--unpin", description = "Without NODE: let the cluster choose its leader again.")
+    private boolean isUnpinned;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (isUnpinned ? isPinned || !node.isEmpty() : node.isEmpty()) {
+            LogFormat.tell("name the NODE that is to lead, or give --unpin alone");
+            return ExitCode.WRONG_USAGE;
+        }
+        if (isUnpinned) {
+            return api.submit(
+                    "/v1/leader/unpin",
+                    new RequestBodies.Empty(),
+                    Duration.ofSeconds(40),
+                    "the cluster chooses its leader");
+        }
+        return api.submit(
+                isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",
+                new RequestBodies.Lead(node),
+                Duration.ofSeconds(40),
+                node + (isPinned ? " leads, and is pinned" : " leads"));
+    }
+}

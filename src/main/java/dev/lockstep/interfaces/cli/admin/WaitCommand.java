@@ -1,0 +1,81 @@
+package dev.lockstep.interfaces.cli.admin;
+
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "wait",
+        description =
+                "Wait until this server's folder has all changes up to a log index that `lockstep sync` has printed."
+                        + " Files that it cannot write are listed.")
+public final class WaitCommand implements Callable<Integer> {
+    /// Less than the API's own limit for one request.
+    private static final int STEP_SECONDS_MAX = 20;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(index = "0", paramLabel = "INDEX", description = "A log index.")
+    private long index;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "PATH",
+            description = "Wait for these files or directories, and fail if this server cannot write them in time.")
+    private List<String> paths = new ArrayList<>();
+
+    @Option(names = "--strict", description = "Fail if this server cannot write any one file in time.")
+    private boolean isStrict;
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 30;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
+            StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
+            for (String path : paths) {
+                wanted.append("&path=")
+                        .append(URLEncoder.encode(MeantPath.find(path, Path.of(""), client), StandardCharsets.UTF_8));
+            }
+            while (true) {
+                long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));
+                ApiClient.Answer answer =
+                        client.get("/v1/placed/" + index + "?wait=" + Math.min(left, STEP_SECONDS_MAX) + wanted);
+                if (answer.statusCode() == 204) {
+                    list(client);
+                    return ExitCode.OK;
+                }
+                if (answer.statusCode() != 504 || left == 0) {
+                    return ApiOptions.refused(answer.refusal());
+                }
+            }
+        });
+    }
+
+    private static void list(ApiClient client) throws IOException {
+        for (PathProblem file : client.status().unplaceable()) {
+            System.err.println(
+                    "lockstep: this server cannot write " + file.path() + ", and tries again: " + file.reason());
+        }
+    }
+}

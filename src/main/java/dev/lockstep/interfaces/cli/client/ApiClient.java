@@ -1,0 +1,464 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.interfaces.api.json.RecordJson;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.config.FolderSwitch;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.config.InstalledService;
+import dev.lockstep.interfaces.cli.text.ProgressLine;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.overview.ClusterView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+
+/// Sends requests to the API of one node.
+public final class ApiClient {
+    private static final List<Address> USUAL =
+            List.of(new Address("127.0.0.1", 9001), new Address("127.0.0.1", 9002), new Address("127.0.0.1", 9003));
+    private static final Pattern URL = Pattern.compile("^http://|/$");
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
+    /// The node may have to fetch the content from another one first.
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private static final String JSON = "Content-Type: application/json\r\n";
+
+    private final Address address;
+    private final SocketAddress node;
+
+    /// The response to a request. Whoever reads an error gets [Refused], so that no command takes it for data.
+    public static final class Answer {
+        private final int statusCode;
+        private final Bytes bytes;
+        private final String body;
+        private final String revision;
+
+        private Answer(int statusCode, Bytes bytes, String revision) {
+            this.statusCode = statusCode;
+            this.bytes = bytes;
+            this.body = bytes.toUtf8();
+            this.revision = revision;
+        }
+
+        /// The body of a successful answer, without a conversion.
+        Bytes bytes() throws Refused {
+            requireSuccess();
+            return bytes;
+        }
+
+        /// Of the file in the body; empty for other answers.
+        String revision() {
+            return revision;
+        }
+
+        public int statusCode() {
+            return statusCode;
+        }
+
+        /// @param type the record that the node's handler sends
+        public <T extends Record> T as(Class<T> type) throws IOException {
+            return RecordJson.read(parse(this), type);
+        }
+
+        /// The body of a successful answer, as the node has sent it.
+        public String text() throws Refused {
+            requireSuccess();
+            return body;
+        }
+
+        /// The report of a barrier that has timed out counts as a success.
+        public void requireSuccess() throws Refused {
+            boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
+                    && tree(body).has("done");
+            if (statusCode >= HttpURLConnection.HTTP_MULT_CHOICE && !isReport) {
+                throw refusal();
+            }
+        }
+
+        /// For an answer whose status the command cannot go on with.
+        public Refused refusal() {
+            return new Refused(statusCode, body);
+        }
+    }
+
+    /// The node has answered with an error. The message is its reason.
+    public static final class Refused extends IOException {
+        private final int statusCode;
+        private final String body;
+
+        private Refused(int statusCode, String body) {
+            this.statusCode = statusCode;
+            this.body = body;
+        }
+
+        @Override
+        public String getMessage() {
+            String reason = read(body, Responses.Failure.class).error();
+            return reason.isEmpty() ? "the node answered " + statusCode : reason;
+        }
+
+        public String body() {
+            return body;
+        }
+
+        public int statusCode() {
+            return statusCode;
+        }
+    }
+
+    /// Connects to a node that answers, which may differ between calls.
+    @FunctionalInterface
+    public interface Connection {
+        ApiClient open() throws IOException, InterruptedException;
+
+        /// Like [ApiClient#patiently], and also waits while no node answers.
+        default Answer patiently(String path) throws InterruptedException {
+            for (boolean isTold = false; ; isTold = true) {
+                try {
+                    return open().patiently(path);
+                } catch (IOException silent) {
+                    pause(silent, isTold);
+                }
+            }
+        }
+    }
+
+    private record OpenAnswer(int statusCode, HttpCall body) {}
+
+    private ApiClient(Address address, SocketAddress node) {
+        this.address = address;
+        this.node = node;
+    }
+
+    /// Does not connect yet.
+    public static ApiClient at(Address address) {
+        return new ApiClient(address, new InetSocketAddress(address.host(), address.port()));
+    }
+
+    /// @param socket  of the node
+    /// @param address of the same node, for messages
+    static ApiClient at(Path socket, Address address) {
+        return new ApiClient(address, UnixDomainSocketAddress.of(socket));
+    }
+
+    /// No node answers. The message contains both parts.
+    public static final class Unreachable extends IOException {
+        private final String fact;
+        private final String wayOut;
+
+        Unreachable(String fact, String wayOut) {
+            super(fact + "; " + wayOut);
+            this.fact = fact;
+            this.wayOut = wayOut;
+        }
+
+        public String fact() {
+            return fact;
+        }
+
+        public String wayOut() {
+            return wayOut;
+        }
+    }
+
+    /// Connects to the first node that answers.
+    ///
+    /// @param given  address of the node, null to search on this machine
+    /// @param data   data directory of a demo, null for the default
+    /// @param config configuration file of the node, null for any node
+    public static ApiClient connect(@Nullable String given, @Nullable Path data, @Nullable Path config)
+            throws IOException {
+        List<Candidate> candidates = candidates(given, data, config);
+        for (Candidate candidate : candidates) {
+            ApiClient client = candidate.connect();
+            if (client != null) {
+                return client;
+            }
+        }
+        throw unreachable(candidates, wayOut(given, data, config));
+    }
+
+    /// Connects to all nodes of this machine that answer, or to the given one.
+    ///
+    /// @return not empty
+    static List<ApiClient> connectAll(@Nullable String given, @Nullable Path data, @Nullable Path config)
+            throws IOException {
+        List<Candidate> candidates = candidates(given, data, config);
+        List<ApiClient> answering = new ArrayList<>();
+        for (Candidate candidate : candidates) {
+            ApiClient client = candidate.connect();
+            if (client != null) {
+                answering.add(client);
+            }
+        }
+        if (answering.isEmpty()) {
+            throw unreachable(candidates, wayOut(given, data, config));
+        }
+        return answering;
+    }
+
+    private static List<Candidate> candidates(@Nullable String given, @Nullable Path data, @Nullable Path config)
+            throws IOException {
+        String named = given != null ? given : System.getenv("LOCKSTEP_API");
+        if (named != null) {
+            // Also accepts a URL, which nodes print and browsers show.
+            return List.of(Candidate.named(Address.typed(URL.matcher(named).replaceAll(""), USUAL.getFirst())));
+        }
+        if (config != null) {
+            return List.of(Candidate.configured(config));
+        }
+        List<Candidate> announced = Candidate.announced(data == null ? Path.of("data") : data);
+        if (data != null && announced.isEmpty()) {
+            throw new IOException(
+                    "no nodes have run with " + data.toAbsolutePath().normalize()
+                            + ": --data names the directory that `lockstep demo` was started with");
+        }
+        Path usual = Candidate.usualConfiguration();
+        boolean isNamed = System.getenv("LOCKSTEP_CONFIG") != null;
+        if (announced.isEmpty() && (isNamed || Files.isReadable(usual))) {
+            return List.of(Candidate.configured(usual));
+        }
+        return announced.isEmpty() ? USUAL.stream().map(Candidate::usual).toList() : announced;
+    }
+
+    private static Unreachable unreachable(List<Candidate> candidates, String wayOut) {
+        Optional<String> reason = candidates.size() == 1 ? candidates.getFirst().lastWords() : Optional.empty();
+        return new Unreachable(
+                "no node answers at "
+                        + candidates.stream()
+                                .map(candidate -> candidate.address().toString())
+                                .collect(Collectors.joining(", ")),
+                reason.orElse(wayOut));
+    }
+
+    private static String wayOut(@Nullable String given, @Nullable Path data, @Nullable Path config) {
+        if (given != null) {
+            return "check the address, and that the node runs there";
+        }
+        if (data != null) {
+            return "start them: lockstep demo --data " + data;
+        }
+        FolderSwitch wanted = new FolderSwitch(config == null ? Candidate.usualConfiguration() : config);
+        if (wanted.isOff()) {
+            return wanted.wayOut();
+        }
+        if (config != null && Folders.isFurther(config, Candidate.usualConfiguration())) {
+            return "start it: lockstep folders start " + Folders.name(config);
+        }
+        String start = InstalledService.howToStart();
+        return start == null
+                ? "start one (lockstep demo) or name it (--api HOST:PORT, --data DIR)"
+                : "start it: " + start;
+    }
+
+    public boolean answers() {
+        try {
+            return quietly("/healthz").statusCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+
+    public Answer get(String path) throws IOException {
+        // Waiting for changes is no work.
+        try (ProgressLine _ = path.startsWith("/v1/changes") ? null : new ProgressLine(this::work)) {
+            return quietly(path);
+        }
+    }
+
+    /// Like [#get], and asks again for as long as the node is busy or lacks a majority.
+    public Answer patiently(String path) throws IOException, InterruptedException {
+        for (boolean isTold = false; ; isTold = true) {
+            Answer answer = get(path);
+            if (answer.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
+                return answer;
+            }
+            pause(answer.refusal(), isTold);
+        }
+    }
+
+    private static void pause(IOException cause, boolean isTold) throws InterruptedException {
+        if (!isTold) {
+            System.err.println("lockstep: " + cause.getMessage() + "; waiting for it");
+        }
+        Thread.sleep(RETRY);
+    }
+
+    /// Like [#get], without a line of progress.
+    public Answer quietly(String path) throws IOException {
+        return whole(send("GET", path, "", "", ANSWER_TIMEOUT));
+    }
+
+    /// The work that the nodes have left, in a few words.
+    public String work() {
+        try {
+            String left = quietly("/v1/cluster").as(ClusterView.class).nodes().stream()
+                    .filter(member -> !member.why().equals("in step"))
+                    .map(member ->
+                            member.node() + ": " + member.why() + (member.note() == null ? "" : ", " + member.note()))
+                    .collect(Collectors.joining("; "));
+            return left.isEmpty() ? "the node is working on it" : left;
+        } catch (IOException silent) {
+            return "waiting for the node at " + address;
+        }
+    }
+
+    public NodeStatus status() throws IOException {
+        return get("/v1/status").as(NodeStatus.class);
+    }
+
+    public ClusterView cluster() throws IOException {
+        return get("/v1/cluster").as(ClusterView.class);
+    }
+
+    public List<String> members() throws IOException {
+        return get("/v1/members").as(Responses.Roster.class).members().stream()
+                .map(Responses.ListedMember::node)
+                .sorted()
+                .toList();
+    }
+
+    /// A node that has left still has its lines in the journal.
+    ///
+    /// @param name null for any
+    /// @throws IllegalArgumentException if neither the cluster nor its journal has a node of this name
+    public void requireKnown(@Nullable String name) throws IOException {
+        List<String> members = name == null ? List.of() : members();
+        if (name != null
+                && members.stream().noneMatch(name.strip()::equalsIgnoreCase)
+                && get("/v1/journal?limit=1&node=" + PathArgument.encode(name))
+                        .as(Responses.JournalPage.class)
+                        .changes()
+                        .isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no node is called " + name + "; the members are " + String.join(", ", members));
+        }
+    }
+
+    /// @param asked one of [RequestBodies]
+    public Answer post(String path, Record asked, Duration timeout) throws IOException {
+        return post(path, asked, timeout, null);
+    }
+
+    /// Waits until the changes so far are in the folder of every server that answers.
+    public Answer sync(Duration patience) throws IOException {
+        return post(
+                "/v1/sync", new RequestBodies.Sync(false, true, false, patience.toMillis()), patience.multipliedBy(2));
+    }
+
+    /// @return must be closed by the caller
+    public InputStream open(String path) throws IOException {
+        return content(send("GET", path, "", "", OPEN_TIMEOUT));
+    }
+
+    /// @param fields header fields, each with its line end
+    Answer put(String path, String fields, byte[] content) throws IOException {
+        return whole(send("PUT", path, fields, content, ANSWER_TIMEOUT));
+    }
+
+    /// @param fields header fields, each with its line end
+    Answer delete(String path, String fields) throws IOException {
+        return whole(send("DELETE", path, fields, "", OPEN_TIMEOUT));
+    }
+
+    /// Sends a POST request whose response is read while it arrives.
+    InputStream openPost(String path, Record asked) throws IOException {
+        return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
+    }
+
+    /// @param ifMatch required current revision, null for any
+    public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
+        return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);
+    }
+
+    private Answer post(String path, Record asked, Duration timeout, @Nullable String ifMatch) throws IOException {
+        String fields = JSON + (ifMatch == null ? "" : "If-Match: \"" + ifMatch + "\"\r\n");
+        try (ProgressLine _ = new ProgressLine(this::work)) {
+            return whole(send("POST", path, fields, RecordJson.write(asked), timeout.plusSeconds(10)));
+        }
+    }
+
+    private OpenAnswer send(String method, String path, String fields, String body, Duration timeout)
+            throws IOException {
+        return send(method, path, fields, body.getBytes(StandardCharsets.UTF_8), timeout);
+    }
+
+    private OpenAnswer send(String method, String path, String fields, byte[] content, Duration timeout)
+            throws IOException {
+        // The node requires a loopback name in Host, also on the Unix socket.
+        String host = node instanceof UnixDomainSocketAddress ? "localhost" : address.toString();
+        String head = method + " " + URI.create(path) + " HTTP/1.1\r\nHost: " + host + "\r\n" + fields
+                + "Content-Length: " + content.length + "\r\n\r\n";
+        HttpCall call = HttpCall.open(node, timeout);
+        try {
+            return new OpenAnswer(call.send(head, content), call);
+        } catch (IOException failed) {
+            call.close();
+            throw failed;
+        }
+    }
+
+    private static InputStream content(OpenAnswer opened) throws IOException {
+        if (opened.statusCode() != HttpURLConnection.HTTP_OK) {
+            throw whole(opened).refusal();
+        }
+        return opened.body();
+    }
+
+    private static Answer whole(OpenAnswer opened) throws IOException {
+        try (HttpCall body = opened.body()) {
+            return new Answer(opened.statusCode(), Bytes.wrap(body.readAllBytes()), body.revision());
+        }
+    }
+
+    /// The fields of an answer, also those that this build does not know.
+    ///
+    /// @throws Refused if the answer is an error
+    public static JsonNode parse(Answer answer) throws IOException {
+        JsonNode data = tree(answer.text());
+        if (!data.isObject()) {
+            throw new IOException("the answer is no JSON: check that the address is that of a node's API");
+        }
+        return data;
+    }
+
+    /// Reads a text that may be cut off, or no JSON at all: the record then has no values.
+    public static <T extends Record> T read(String text, Class<T> type) {
+        return RecordJson.read(tree(text), type);
+    }
+
+    private static JsonNode tree(String text) {
+        try {
+            return JsonMapper.shared().readTree(text);
+        } catch (JacksonException notJson) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    public Address address() {
+        return address;
+    }
+}

@@ -1,0 +1,144 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.disk.state.ApiSocket;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.interfaces.cli.config.ConfigFile;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.config.LastWords;
+import dev.lockstep.interfaces.cli.config.NodeOptions;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A node of this machine that a command may use.
+///
+/// @param address last or configured address of its API
+/// @param state   its private directory; null to accept any node at the address
+/// @param socket  of its API; null if the user named the address
+/// @param isNamed whether the user named the address; then the owner of the port is not checked
+/// @param folder  that the node must have; null unless the machine has several, whose ports may be mixed up
+public record Candidate(
+        Address address,
+        @Nullable Path state,
+        @Nullable Path socket,
+        boolean isNamed,
+        @Nullable Path folder) {
+    Candidate(Address address, @Nullable Path state, @Nullable Path socket, boolean isNamed) {
+        this(address, state, socket, isNamed, null);
+    }
+
+    static Candidate named(Address address) {
+        return new Candidate(address, null, null, true);
+    }
+
+    static Candidate usual(Address address) {
+        return new Candidate(address, null, null, false);
+    }
+
+    /// The nodes of a demo.
+    ///
+    /// @param data its data directory
+    static List<Candidate> announced(Path data) throws IOException {
+        List<Candidate> found = new ArrayList<>();
+        Path states = data.resolve(".lockstep");
+        if (Files.isDirectory(states)) {
+            try (DirectoryStream<Path> nodes = Files.newDirectoryStream(states)) {
+                for (Path node : nodes) {
+                    Path api = node.resolve("api");
+                    if (Files.isReadable(api)) {
+                        found.add(new Candidate(
+                                Address.parse(Files.readString(api).strip()), node, ApiSocket.in(node), false));
+                    }
+                }
+            }
+        }
+        found.sort(Comparator.comparingInt(node -> node.address().port()));
+        return found;
+    }
+
+    /// The configuration file of this user's node, or of this machine's if the user has none.
+    public static Path usualConfiguration() {
+        Path own = ConfigFile.usual();
+        boolean isMissing = System.getenv("LOCKSTEP_CONFIG") == null && !Files.exists(own);
+        return isMissing && Files.exists(ConfigFile.OF_MACHINE) ? ConfigFile.OF_MACHINE : own;
+    }
+
+    /// The node that a file configures.
+    public static Candidate configured(Path config) throws IOException {
+        try {
+            NodeOptions options = NodeOptions.ofFile(config);
+            Path state = options.home().state();
+            Path announced = state.resolve("api");
+            boolean isService = config.equals(ConfigFile.OF_MACHINE) && Files.exists(ApiSocket.OF_SERVICE);
+            Path socket = isService ? ApiSocket.OF_SERVICE : ApiSocket.in(state);
+            Path folder = Folders.isOneOfSeveral(config) ? Folders.name(config) : null;
+            return Files.isReadable(announced)
+                    ? new Candidate(Address.parse(Files.readString(announced).strip()), state, socket, false, folder)
+                    : new Candidate(options.http(), null, socket, false, folder);
+        } catch (InvalidConfiguration refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    /// @return null if the node does not answer
+    /// @throws IOException if the process of another user listens at its address
+    public @Nullable ApiClient connect() throws IOException {
+        if (socket != null && PortOwner.isTrusted(socket)) {
+            ApiClient local = ApiClient.at(socket, address);
+            if (local.answers()) {
+                return local;
+            }
+        }
+        if (!isNamed) {
+            PortOwner.requireTrusted(address);
+        }
+        ApiClient client = ApiClient.at(address);
+        // Another node may use its port now.
+        boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
+        return isRight && hasFolder(client) ? client : null;
+    }
+
+    private boolean hasFolder(ApiClient client) throws IOException {
+        if (folder == null) {
+            return true;
+        }
+        return Folders.real(Path.of(client.status().folder())).equals(Folders.real(folder));
+    }
+
+    /// Why the node has ended, if it cannot run without help.
+    Optional<String> lastWords() {
+        return state == null ? Optional.empty() : LastWords.of(state);
+    }
+
+    /// Whether the last process of the node is still running. False for a node in a container, which has another
+    /// process id outside.
+    private static boolean isAlive(Path state) {
+        return ProcessHandle.of(pid(state)).map(ProcessHandle::isAlive).orElse(false);
+    }
+
+    private static boolean isMeant(ApiClient client, Path state) throws ApiClient.Refused {
+        try {
+            long pid = client.status().pid();
+            return pid == 0 || pid == pid(state);
+        } catch (ApiClient.Refused refused) {
+            throw refused;
+        } catch (IOException silent) {
+            return false;
+        }
+    }
+
+    private static long pid(Path state) {
+        try {
+            return Long.parseLong(Files.readString(state.resolve("node.pid")).strip());
+        } catch (IOException | NumberFormatException unknown) {
+            return -1;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.SavedText;
+import dev.lockstep.history.query.Listing;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Names of moments, in an ordinary file at the top of the folder. Each line has a name, a log index and the time at
+/// which it was written; people may edit it.
+public final class Marks {
+    public static final String FILE = ".lockstepmarks";
+    private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\d{1,18})(\\s.*)?");
+
+    private final ApiClient client;
+    private final List<String> lines = new ArrayList<>();
+    /// Null if there is no file.
+    private @Nullable String revision;
+
+    private Marks(ApiClient client) {
+        this.client = client;
+    }
+
+    public static Marks read(ApiClient client) throws IOException {
+        Marks marks = new Marks(client);
+        ApiClient.Answer listed = client.get("/v1/list/" + FILE);
+        if (listed.statusCode() == 404) {
+            return marks;
+        }
+        String revision = required(listed).as(Listing.class).entries().stream()
+                .findFirst()
+                .map(Listing.ListedEntry::revision)
+                .orElse("");
+        Bytes saved = required(client.get("/v1/files/" + FILE + "?revision=" + revision))
+                .bytes();
+        marks.revision = revision;
+        marks.lines.addAll(SavedText.of(saved).lines());
+        return marks;
+    }
+
+    private static ApiClient.Answer required(ApiClient.Answer answer) throws IOException {
+        if (answer.statusCode() != 200) {
+            throw new IOException(
+                    "the marks cannot be read: " + answer.refusal().getMessage());
+        }
+        return answer;
+    }
+
+    public List<String> lines() {
+        return lines;
+    }
+
+    /// Log indexes by name.
+    public Map<String, Long> all() {
+        Map<String, Long> all = new LinkedHashMap<>();
+        lines.stream()
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .forEach(line -> all.putIfAbsent(line.group(1), Long.parseLong(line.group(2))));
+        return all;
+    }
+
+    /// The log index of a mark.
+    public Optional<String> find(String name) {
+        return lines.stream()
+                .map(LINE::matcher)
+                .filter(line -> line.matches() && line.group(1).equals(name))
+                .map(line -> line.group(2))
+                .findFirst();
+    }
+
+    /// @return false if somebody else has changed the marks meanwhile: read them again
+    public boolean add(String name, String logIndex) throws IOException {
+        lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        String condition = revision == null ? "If-None-Match: *\r\n" : "If-Match: \"" + revision + "\"\r\n";
+        ApiClient.Answer answer = client.put(
+                "/v1/files/" + FILE, condition, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        if (answer.statusCode() != 200 && answer.statusCode() != 201 && answer.statusCode() != 412) {
+            required(answer);
+        }
+        return answer.statusCode() != 412;
+    }
+}

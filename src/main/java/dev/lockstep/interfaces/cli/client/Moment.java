@@ -1,0 +1,117 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.interfaces.cli.text.Amount;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Parses a log index or a time as people write it: `13:00`, `2h`, `yesterday`, `2026-12-21` or
+/// `2026-12-21T13:00`.
+public final class Moment {
+    private static final Pattern INDEX = Pattern.compile("\\d{1,18}");
+
+    private static final Pattern OFFSET = Pattern.compile("(Z|[+-]\\d\\d:\\d\\d)$");
+    private static final Clock HERE = Clock.system(ZoneId.systemDefault());
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter DATE_AND_TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+
+    private Moment() {}
+
+    /// Formats a time of the API as one word that [#parse] reads.
+    ///
+    /// @return `-` for null
+    public static String whole(@Nullable String time, ZoneId zone) {
+        return time != null
+                ? Instant.parse(time)
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .atZone(zone)
+                        .format(DateTimeFormatter.ISO_OFFSET_DATE_TIME)
+                : "-";
+    }
+
+    /// Also accepts the name of a mark.
+    ///
+    /// @return as [#parse]
+    public static String of(String text, ApiClient client) throws IOException {
+        try {
+            return parse(text, HERE);
+        } catch (IllegalArgumentException malformed) {
+            return Marks.read(client).find(text.strip()).orElseThrow(() -> malformed);
+        }
+    }
+
+    public static boolean isMoment(String text) {
+        try {
+            return !parse(text, HERE).isEmpty();
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
+    /// @return a log index, or a time in ISO 8601, in the API's form
+    /// @throws IllegalArgumentException for invalid text, with examples in the message
+    static String parse(String text, Clock clock) {
+        String typed = text.strip().replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) +", "$1T");
+        return INDEX.matcher(typed).matches() ? typed : time(typed, clock).toString();
+    }
+
+    /// Formats a time of the API for people: without the date if it is today.
+    public static String shown(@Nullable String time) {
+        if (time == null) {
+            return "-";
+        }
+        ZonedDateTime at = Instant.parse(time).atZone(HERE.getZone());
+        return (at.toLocalDate().equals(LocalDate.now(HERE)) ? TIME : DATE_AND_TIME).format(at);
+    }
+
+    /// Formats a time for a terminal, in a form that [#parse] reads.
+    public static String local(Instant time) {
+        return DATE_AND_TIME.format(time.atZone(HERE.getZone()));
+    }
+
+    public static String local(@Nullable String time) {
+        return time != null ? local(Instant.parse(time)) : "-";
+    }
+
+    private static Instant time(String typed, Clock clock) {
+        ZonedDateTime now = ZonedDateTime.now(clock);
+        String word = typed.toLowerCase(Locale.ROOT);
+        if (word.equals("today") || word.equals("yesterday")) {
+            LocalDate day = now.toLocalDate().minusDays(word.equals("today") ? 0 : 1);
+            return day.atStartOfDay(now.getZone()).toInstant();
+        }
+        try {
+            if (typed.contains("T")) {
+                return OFFSET.matcher(typed).find()
+                        ? OffsetDateTime.parse(typed).toInstant()
+                        : LocalDateTime.parse(typed).atZone(now.getZone()).toInstant();
+            }
+            if (typed.contains(":")) {
+                ZonedDateTime today = now.with(LocalTime.parse(typed.length() == 4 ? "0" + typed : typed));
+                return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();
+            }
+            if (typed.contains("-")) {
+                return LocalDate.parse(typed).atStartOfDay(now.getZone()).toInstant();
+            }
+            return now.toInstant().minusSeconds(Amount.seconds(typed, 0));
+        } catch (DateTimeParseException | IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(
+                    "not a moment: " + typed + "; write it like 184221, 13:00, 2h, yesterday or 2026-12-21T13:00, or"
+                            + " name one with `lockstep mark`",
+                    malformed);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.base.model.Escaped;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// An argument `PATH` or `PATH@REV`. Single bytes can be written as `\xNN`, as all commands print them. Append `@`
+/// to a path that itself looks like one with a revision.
+///
+/// @param uri      path relative to the root of the folder, percent-encoded
+/// @param revision empty if none was given
+public record PathArgument(String uri, Optional<String> revision) {
+    private static final Pattern WITH_REVISION = Pattern.compile("(.*)@(\\d+\\.\\d+)", Pattern.DOTALL);
+    private static final String PLAIN = "-._~/";
+
+    /// Resolves a typed path relative to the root of the folder.
+    @FunctionalInterface
+    interface Meaning {
+        String of(String path) throws IOException;
+    }
+
+    static PathArgument parse(String text, Meaning meaning) throws IOException {
+        Matcher matcher = WITH_REVISION.matcher(text);
+        if (matcher.matches()) {
+            return new PathArgument(encode(meaning.of(matcher.group(1))), Optional.of(matcher.group(2)));
+        }
+        String path = text.endsWith("@") ? text.substring(0, text.length() - 1) : text;
+        return new PathArgument(encode(meaning.of(path)), Optional.empty());
+    }
+
+    /// Resolves the path by [MeantPath].
+    public static PathArgument parse(String text, ApiClient client) throws IOException {
+        return parse(text, path -> MeantPath.find(path, Path.of(""), client));
+    }
+
+    /// Encodes a path without a revision for the API.
+    public static String uri(String text, ApiClient client) throws IOException {
+        return encode(MeantPath.find(text, Path.of(""), client));
+    }
+
+    public static String encode(String path) {
+        StringBuilder uri = new StringBuilder();
+        for (byte each : Escaped.parse(path).unsafeArray()) {
+            int value = each & 0xff;
+            boolean isPlain = value < 0x80 && (Character.isLetterOrDigit(value) || PLAIN.indexOf(value) >= 0);
+            if (isPlain) {
+                uri.append((char) value);
+            } else {
+                uri.append('%').append(digit(value >> 4)).append(digit(value & 0xf));
+            }
+        }
+        return uri.toString();
+    }
+
+    private static char digit(int value) {
+        return Character.toUpperCase(Character.forDigit(value, 16));
+    }
+
+    /// The query parameters for the revision and, if `isLocal`, for a local read.
+    public String query(boolean isLocal) {
+        String asked = revision.map(value -> "revision=" + value).orElse("");
+        String local = isLocal ? "consistency=local" : "";
+        String joined = asked + (asked.isEmpty() || local.isEmpty() ? "" : "&") + local;
+        return joined.isEmpty() ? "" : "?" + joined;
+    }
+}

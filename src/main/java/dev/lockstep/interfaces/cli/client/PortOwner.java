@@ -1,0 +1,52 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.SocketTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/// Checks which user's process listens at a node's address. While the node is down, any local user could take its
+/// port and answer instead.
+final class PortOwner {
+    private static final String SERVICE = "lockstep:";
+    private static final int ID = 2;
+
+    private PortOwner() {}
+
+    /// @throws IOException with a remedy, if the process belongs neither to root, nor to the service, nor to this
+    ///     user
+    static void requireTrusted(Address address) throws IOException {
+        OptionalInt user = new SocketTable(Machine.real()).listener(address.port());
+        if (user.isPresent() && !isTrusted(user.getAsInt())) {
+            throw new IOException("a process of user " + user.getAsInt() + " listens at " + address
+                    + ", who is neither root nor the service nor you; to ask it all the same: --api " + address);
+        }
+    }
+
+    /// Whether the socket exists and belongs to root, the service or this user.
+    static boolean isTrusted(Path socket) {
+        try {
+            return isTrusted((int) Files.getAttribute(socket, "unix:uid", LinkOption.NOFOLLOW_LINKS));
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    private static boolean isTrusted(int user) throws IOException {
+        return user == 0 || user == (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") || isService(user);
+    }
+
+    private static boolean isService(int user) {
+        try (Stream<String> accounts = Files.lines(Path.of("/etc/passwd"))) {
+            return accounts.filter(line -> line.startsWith(SERVICE))
+                    .anyMatch(line -> line.split(":")[ID].equals(Integer.toString(user)));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package dev.lockstep.interfaces.cli.client;
+
+import static java.net.HttpURLConnection.HTTP_ACCEPTED;
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.history.verify.GatherReport;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.volumes.NodeApi;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// The requests of volumes, sent to a node by HTTP. Each connects anew, because the node may have restarted.
+public final class VolumeNode implements NodeApi {
+    private static final Duration ASK_AGAIN = Duration.ofMillis(250);
+    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    /// The most entries in one answer of a node.
+    private static final int PAGE = 10_000;
+
+    private final ApiClient.Connection connection;
+
+    public VolumeNode(ApiClient.Connection connection) {
+        this.connection = connection;
+    }
+
+    private ApiClient client() throws IOException {
+        try {
+            return connection.open();
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted");
+    }
+
+    @Override
+    public String name() throws IOException {
+        return client().status().node();
+    }
+
+    @Override
+    public Path folder() throws IOException {
+        return Path.of(client().status().folder());
+    }
+
+    @Override
+    public Set<String> members() throws IOException {
+        return Set.copyOf(client().members());
+    }
+
+    @Override
+    public boolean awaitMajority(Duration patience) throws IOException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        Polling polling = Polling.every(ASK_AGAIN);
+        try {
+            return polling.atMost(patience)
+                    .until(() -> polling.atMost(Polling.left(deadline))
+                            .retry(() -> client().status())
+                            .hasQuorum());
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public Optional<Document> read(String path, Reading reading) throws IOException {
+        ApiClient.Answer answer = client().quietly(uri("files", path) + query(reading));
+        return answer.statusCode() == HTTP_NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(new Document(answer.revision(), answer.text()));
+    }
+
+    @Override
+    public List<Child> list(String directory, Reading reading) throws IOException {
+        return entries(directory, reading).stream()
+                .map(entry -> new Child(entry.name(), entry.type().equals("directory"), entry.revision()))
+                .toList();
+    }
+
+    /// @return empty also if there is no such directory
+    public List<Listing.ListedEntry> entries(String directory, Reading reading) throws IOException {
+        List<Listing.ListedEntry> entries = new ArrayList<>();
+        for (String after = "";
+                ;
+                after = "&after=" + PathArgument.encode(entries.getLast().name())) {
+            ApiClient.Answer answer = client().quietly(uri("list", directory) + query(reading) + after);
+            List<Listing.ListedEntry> page = answer.statusCode() == HTTP_NOT_FOUND
+                    ? List.of()
+                    : answer.as(Listing.class).entries();
+            entries.addAll(page);
+            if (page.size() < PAGE) {
+                return entries;
+            }
+        }
+    }
+
+    @Override
+    public boolean replace(String path, Optional<String> revision, String text) throws IOException {
+        String condition = revision.map(VolumeNode::ifMatch).orElse("If-None-Match: *\r\n");
+        ApiClient.Answer answer = client().put(uri("files", path), condition, text.getBytes(StandardCharsets.UTF_8));
+        if (answer.statusCode() == HTTP_PRECON_FAILED) {
+            return false;
+        }
+        answer.requireSuccess();
+        return true;
+    }
+
+    @Override
+    public void makeDirectory(String path) throws IOException {
+        ApiClient.Answer answer = client().put(uri("directories", path), "", new byte[0]);
+        if (answer.statusCode() != HTTP_CONFLICT || !isDirectory(path)) {
+            answer.requireSuccess();
+        }
+    }
+
+    private boolean isDirectory(String path) throws IOException {
+        return client().quietly(uri("list", path) + "?limit=1").statusCode() == HTTP_OK;
+    }
+
+    @Override
+    public boolean deleteDirectory(String path, String revision, long until) throws IOException {
+        while (true) {
+            ApiClient.Answer answer = client().delete(uri("directories", path) + "?until=" + until, ifMatch(revision));
+            int status = answer.statusCode();
+            if (status == HTTP_NOT_FOUND || status == HTTP_PRECON_FAILED || status == HTTP_CONFLICT) {
+                return status == HTTP_NOT_FOUND;
+            }
+            if (status != HTTP_ACCEPTED) {
+                answer.requireSuccess();
+                return true;
+            }
+        }
+    }
+
+    @Override
+    public Gathered gather(String path, Duration patience) throws IOException {
+        GatherReport report = client().post(
+                        uri("gather", path),
+                        new RequestBodies.Gather(false, patience.toMillis()),
+                        patience.plus(ANSWER_MAX))
+                .as(GatherReport.class);
+        boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
+        return new Gathered(
+                report.index(),
+                report.done() ? List.of() : isUnexplained ? List.of("not in time") : report.unsettled());
+    }
+
+    @Override
+    public void rewind(String path, long to, long now) throws IOException {
+        RequestBodies.Revert asked = new RequestBodies.Revert(Long.toString(to), "", true, false, now);
+        try (InputStream lines = client().openPost(uri("rewind", path), asked)) {
+            Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
+            if (result.undo() == null) {
+                throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "
+                        + Objects.toString(result.error(), "the node ended the connection")
+                        + "; the same command continues from there");
+            }
+            RewindRequest.showLeft(result);
+        } catch (ApiClient.Refused refused) {
+            // The volume had no directory.
+            if (refused.statusCode() != HTTP_NOT_FOUND) {
+                throw refused;
+            }
+        }
+    }
+
+    private static String uri(String route, String path) {
+        return "/v1/" + route + "/" + PathArgument.encode(path);
+    }
+
+    private static String query(Reading reading) {
+        return "?consistency=" + (reading == Reading.LOCAL ? "local" : "linearizable");
+    }
+
+    private static String ifMatch(String revision) {
+        return "If-Match: \"" + revision + "\"\r\n";
+    }
+}

@@ -1,0 +1,57 @@
+package dev.lockstep.interfaces.cli.client;
+
+import dev.lockstep.interfaces.volumes.Volume;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import dev.lockstep.interfaces.volumes.VolumeRefused;
+import dev.lockstep.interfaces.volumes.Volumes;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The option that makes a command's path one in a volume.
+public final class VolumeOption {
+    @Option(
+            names = "--volume",
+            paramLabel = "NAME",
+            description = "PATH is in this volume; for a claim, NAMESPACE/CLAIM.")
+    private @Nullable String volume;
+
+    /// @return the path as it would be typed without the option
+    public String resolve(String path, ApiClient client) throws IOException {
+        if (volume == null) {
+            return path;
+        }
+        if (List.of(path.split("/")).contains("..")) {
+            throw new IllegalArgumentException(path + " may lead out of the volume: write it without ..");
+        }
+        Volumes volumes = new Volumes(new VolumeNode(() -> client));
+        String directory =
+                volumes.directory(meant(volume, volumes, Volume.State.LIVE)).toString();
+        return path.isEmpty() ? directory : directory + "/" + path;
+    }
+
+    /// Finds a volume by its name, or by that of its claim.
+    ///
+    /// @param preferred the state that decides between volumes of claims with one name
+    public static VolumeName meant(String typed, Volumes volumes, Volume.State preferred) throws IOException {
+        VolumeName name = new VolumeName(typed);
+        if (volumes.find(name).isPresent()) {
+            return name;
+        }
+        Pattern ofClaim = Pattern.compile(Pattern.quote(typed) + "-[0-9a-f]{8}");
+        List<Volume> all = volumes.list().stream()
+                .filter(one -> typed.contains("/")
+                        && ofClaim.matcher(one.name().text()).matches())
+                .toList();
+        List<Volume> fitting =
+                all.stream().filter(one -> one.state() == preferred).toList();
+        List<VolumeName> names =
+                (fitting.isEmpty() ? all : fitting).stream().map(Volume::name).toList();
+        if (names.size() > 1) {
+            throw new IllegalArgumentException("several claims were called " + typed + "; name one of " + names);
+        }
+        return names.stream().findFirst().orElseThrow(() -> VolumeRefused.unknown(name));
+    }
+}

@@ -1,0 +1,223 @@
+package dev.lockstep.interfaces.cli.config;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.SavedText;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.tomlj.Toml;
+import org.tomlj.TomlParseError;
+import org.tomlj.TomlParseResult;
+
+/// The configuration file of a node, in TOML. Its keys are the long options of `lockstep node`.
+///
+/// @param values as text, by key
+public record ConfigFile(Path path, Map<String, String> values) {
+    public static final String ID = "id";
+    public static final String FOLDER = "folder";
+    public static final String STATE = "state";
+    static final String LISTEN = "listen";
+    static final String ADVERTISE = "advertise";
+    static final String SEND_RATE = "send-rate";
+    static final String RECEIVE_RATE = "receive-rate";
+    static final String SECRET_FILE = "secret-file";
+    static final String HTTP = "http";
+    static final String LOG_FORMAT = "log-format";
+    static final String CHECK_EVERY = "check-every";
+    static final String UNDONE_AGE = "undone-age";
+    static final String OWNERS = "owners";
+    public static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
+    private static final List<String> KEYS = List.of(
+            ID,
+            FOLDER,
+            STATE,
+            LISTEN,
+            ADVERTISE,
+            SECRET_FILE,
+            HTTP,
+            SEND_RATE,
+            RECEIVE_RATE,
+            "history-age",
+            "history-bytes",
+            "history-count",
+            CHECK_EVERY,
+            UNDONE_AGE,
+            OWNERS,
+            LOG_FORMAT,
+            "https",
+            "https-certificate",
+            "https-key");
+
+    private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
+    /// Lines of users who do not know TOML.
+    private static final Pattern SETTING =
+            Pattern.compile("(?U)\\s*(?<key>[a-z-]+)\\s*[=:]?\\s*" + QUOTES + "(?<value>.*?)" + QUOTES + "[\\s;,]*");
+
+    public ConfigFile {
+        values = new LinkedHashMap<>(values);
+    }
+
+    /// The default file: `$LOCKSTEP_CONFIG`, or the machine's for root and the user's for others.
+    public static Path usual() {
+        String named = System.getenv("LOCKSTEP_CONFIG");
+        if (named != null) {
+            return Path.of(named);
+        }
+        if (System.getProperty("user.name").equals("root")) {
+            return OF_MACHINE;
+        }
+        String home = System.getenv("XDG_CONFIG_HOME");
+        Path below =
+                home == null || home.isEmpty() ? Path.of(System.getProperty("user.home"), ".config") : Path.of(home);
+        return below.resolve("lockstep/lockstep.toml");
+    }
+
+    public static ConfigFile read(Path path) throws InvalidConfiguration {
+        SavedText saved;
+        try {
+            saved = TomlFile.read(path);
+        } catch (IOException unreadable) {
+            throw new InvalidConfiguration("cannot read the configuration " + path
+                    + (Files.exists(path) ? " as user " + System.getProperty("user.name") : "")
+                    + ": name it with --config, or make one by `lockstep init` or `lockstep join`");
+        }
+        String text = saved.text();
+        TomlParseResult parsed = Toml.parse(text);
+        if (parsed.hasErrors()) {
+            TomlParseError error = parsed.errors().getFirst();
+            int number = error.position().line();
+            String line = text.lines().skip(number - 1L).findFirst().orElse("");
+            throw new InvalidConfiguration(
+                    path + ", line " + number + ": " + withQuotes(line).orElse(String.valueOf(error.getMessage())));
+        }
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String key : parsed.dottedKeySet()) {
+            if (!KEYS.contains(key)) {
+                throw new InvalidConfiguration(path + ": no such key: " + key + "; did you mean " + closest(key)
+                        + "? Known are " + String.join(", ", KEYS));
+            }
+            if (parsed.isArray(List.of(key))) {
+                throw new InvalidConfiguration(path + ": " + key + " is a list; write one text: " + key + " = \"...\"");
+            }
+            values.put(key, String.valueOf(parsed.get(List.of(key))));
+        }
+        TomlFile.requireCertain(path, saved, values.values());
+        return new ConfigFile(path, values);
+    }
+
+    /// Suggests a correction for a line without quotes, with other quotes, or with a colon.
+    private static Optional<String> withQuotes(String line) {
+        Matcher setting = SETTING.matcher(line);
+        if (!setting.matches()
+                || !KEYS.contains(setting.group("key"))
+                || !Toml.parse(line).hasErrors()) {
+            return Optional.empty();
+        }
+        return Optional.of("not understood: " + line.strip() + "; write it like " + setting.group("key") + " = \""
+                + Toml.tomlEscape(setting.group("value")) + "\"");
+    }
+
+    private static String closest(String key) {
+        String plain = key.toLowerCase(Locale.ROOT).replace('_', '-');
+        return KEYS.stream()
+                .min(Comparator.comparingInt(known -> distance(plain, known)))
+                .orElseThrow();
+    }
+
+    /// The number of letters to insert, delete or replace (Wagner and Fischer, 1974).
+    private static int distance(String from, String to) {
+        int[] above = IntStream.rangeClosed(0, to.length()).toArray();
+        for (int i = 1; i <= from.length(); i++) {
+            int[] row = new int[to.length() + 1];
+            row[0] = i;
+            for (int j = 1; j <= to.length(); j++) {
+                int replaced = above[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(replaced, Math.min(above[j], row[j - 1]) + 1);
+            }
+            above = row;
+        }
+        return above[to.length()];
+    }
+
+    /// The settings in the environment by key: `LOCKSTEP_HISTORY_AGE` for `history-age`.
+    static Map<String, String> environment() {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String key : KEYS) {
+            String value = System.getenv(variable(key));
+            if (value != null) {
+                values.put(key, value);
+            }
+        }
+        return values;
+    }
+
+    /// The environment variable of a key.
+    static String variable(String key) {
+        return "LOCKSTEP_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    public @Nullable String get(String key) {
+        return values.get(key);
+    }
+
+    /// Writes the values into the existing file, or into a new one that explains every key.
+    ///
+    /// @return whether the file has changed
+    public boolean write() throws IOException {
+        String before = Files.exists(path) ? TomlFile.read(path).text() : null;
+        String text = before == null ? explained() : before;
+        TomlParseResult kept = Toml.parse(text);
+        for (Map.Entry<String, String> value : values.entrySet()) {
+            if (!value.getValue().equals(String.valueOf(kept.get(List.of(value.getKey()))))) {
+                text = with(text, value.getKey(), value.getValue());
+            }
+        }
+        if (text.equals(before)) {
+            return false;
+        }
+        Files.createDirectories(path.toAbsolutePath().getParent());
+        store(path, Bytes.utf8(text));
+        return true;
+    }
+
+    /// Whole or not at all, unless the file can only be written in place, as one that is mounted into a container.
+    static void store(Path path, Bytes text) throws IOException {
+        DurableFiles files = new DurableFiles();
+        if (!files.tryRewrite(path, text)) {
+            files.overwrite(path, text);
+        }
+    }
+
+    private static String explained() throws IOException {
+        try (InputStream file = ConfigFile.class.getResourceAsStream("/lockstep.toml")) {
+            return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /// Replaces the line with the key, or else a commented-out one, or else appends a line.
+    private static String with(String text, String key, String value) {
+        String line = key + " = \"" + Toml.tomlEscape(value) + "\"";
+        for (String before : List.of("", "#")) {
+            Matcher present = Pattern.compile("(?m)^" + before + key + " *=.*$").matcher(text);
+            if (present.find()) {
+                return present.replaceFirst(Matcher.quoteReplacement(line));
+            }
+        }
+        return text + line + "\n";
+    }
+}

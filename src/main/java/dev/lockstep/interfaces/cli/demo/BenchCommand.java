@@ -1,0 +1,248 @@
+package dev.lockstep.interfaces.cli.demo;
+
+import dev.lockstep.base.model.Build;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "bench",
+        description =
+                "Measure how long changes take on this machine from the folder of one node to those of two others,"
+                        + " and how long the disk alone needs. Uses a temporary directory.")
+public final class BenchCommand implements Callable<Integer> {
+    private static final int FILE_BYTES = 4096;
+    private static final int EDIT_BYTES = 100;
+    private static final int FILES_A_DIRECTORY = 100;
+    private static final int BLOCK_BYTES = 1 << 20;
+    private static final long ARRIVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    @Option(names = "--data", description = "A directory on the disk to measure (default: the current one).")
+    private Path data = Path.of("");
+
+    @Option(
+            names = "--edits",
+            description = "Number of small files that are written one after the other (default: ${DEFAULT-VALUE}).")
+    private int edits = 1000;
+
+    @Option(
+            names = "--files",
+            description = "Number of small files that are copied together (default: ${DEFAULT-VALUE}).")
+    private int files = 10_000;
+
+    @Option(
+            names = "--large",
+            converter = Amount.Mebibytes.class,
+            description = "Size of the large file: MiB, or with a unit such as 4G (default: ${DEFAULT-VALUE}).")
+    private int largeMebibytes = 1024;
+
+    private final Random random = new Random();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (edits < 1 || files < 1 || largeMebibytes < 1) {
+            System.err.println("lockstep: --edits, --files and --large must be 1 or more");
+            return ExitCode.WRONG_USAGE;
+        }
+        try (TemporaryHome home = TemporaryHome.in(data.toAbsolutePath(), "lockstep-bench")) {
+            LocalNodes cluster = LocalNodes.temporary(home.path(), 3);
+            Thread interrupted = new Thread(() -> end(cluster, home));
+            Runtime.getRuntime().addShutdownHook(interrupted);
+            try {
+                return measure(home.path(), cluster) ? ExitCode.OK : ExitCode.FAILED;
+            } finally {
+                cluster.stop();
+                Runtime.getRuntime().removeShutdownHook(interrupted);
+            }
+        } catch (IOException failed) {
+            System.err.println("lockstep: " + failed);
+            return ExitCode.FAILED;
+        }
+    }
+
+    private static void end(LocalNodes cluster, TemporaryHome home) {
+        cluster.stop();
+        try {
+            home.close();
+        } catch (IOException failed) {
+            System.err.println("lockstep: " + home.path() + " is still there: " + failed);
+        }
+    }
+
+    private boolean measure(Path home, LocalNodes cluster) throws IOException, InterruptedException {
+        Path alone = Files.createDirectory(home.resolve("alone"));
+        Path sources = Files.createDirectory(home.resolve("sources"));
+        System.out.printf(
+                "Lockstep %s, three nodes on one machine: %d processors, %s%n%n",
+                Build.TEXT,
+                Runtime.getRuntime().availableProcessors(),
+                Files.getFileStore(home).type());
+        if (!cluster.start()) {
+            return false;
+        }
+        row("", "the disk alone", "in both other folders");
+        edits(cluster, alone, "a small edit, just started");
+        burst(cluster, alone, sources, files + " files of 4 KiB");
+        burst(cluster, alone, sources, "as many again");
+        edits(cluster, alone, "a small edit");
+        large(cluster, alone, sources);
+        return true;
+    }
+
+    private static void row(String what, String alone, String replicated) {
+        System.out.printf("%-30s %24s %24s%n", what, alone, replicated);
+    }
+
+    private static void await(Path file, Polling.Attempt<Boolean, IOException> isSeen, long startNanos)
+            throws IOException, InterruptedException {
+        while (!isSeen.run()) {
+            long waited = System.nanoTime() - startNanos;
+            if (waited > ARRIVAL_MAX_NANOS) {
+                throw new IOException(file + " did not arrive");
+            }
+            // Polls less often over time, to leave the processor to the nodes.
+            TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / 100, 100_000, 10_000_000));
+        }
+    }
+
+    private byte[] bytes(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    // --- small edits ---
+
+    private void edits(LocalNodes cluster, Path alone, String what) throws IOException, InterruptedException {
+        long[] synced = new long[edits];
+        long[] arrived = new long[edits];
+        try (FileChannel log =
+                FileChannel.open(alone.resolve("log"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            for (int i = 0; i < edits; i++) {
+                ByteBuffer edit = ByteBuffer.wrap(bytes(EDIT_BYTES));
+                long start = System.nanoTime();
+                log.write(edit);
+                log.force(false);
+                synced[i] = System.nanoTime() - start;
+            }
+        }
+        for (int i = 0; i < edits; i++) {
+            String name = what.replace(' ', '-') + "-" + i;
+            byte[] edit = bytes(EDIT_BYTES);
+            long start = System.nanoTime();
+            Files.write(cluster.folder(1).resolve(name), edit);
+            for (int node = 2; node <= cluster.size(); node++) {
+                Path file = cluster.folder(node).resolve(name);
+                await(file, () -> Files.exists(file), start);
+            }
+            arrived[i] = System.nanoTime() - start;
+        }
+        row(what, milliseconds(synced), milliseconds(arrived));
+    }
+
+    /// The median and the 99th percentile.
+    private static String milliseconds(long[] nanos) {
+        Arrays.sort(nanos);
+        return String.format(
+                Locale.ROOT,
+                "%.1f ms (99 %%: %.1f)",
+                nanos[nanos.length / 2] / 1e6,
+                nanos[(int) (nanos.length * 0.99)] / 1e6);
+    }
+
+    // --- many small files, and a large one ---
+
+    private void burst(LocalNodes cluster, Path alone, Path sources, String what)
+            throws IOException, InterruptedException {
+        Path source = Files.createTempDirectory(sources, "files");
+        List<Path> names = new ArrayList<>();
+        for (int i = 0; i < files; i++) {
+            if (i % FILES_A_DIRECTORY == 0) {
+                names.add(source.getFileName().resolve("d" + i / FILES_A_DIRECTORY));
+                Files.createDirectory(sources.resolve(names.getLast()));
+            }
+            names.add(source.getFileName().resolve("d" + i / FILES_A_DIRECTORY).resolve("f" + i));
+            Files.write(sources.resolve(names.getLast()), bytes(FILE_BYTES));
+        }
+        names.addFirst(source.getFileName());
+        copies(cluster, alone, sources, names, what);
+    }
+
+    private void large(LocalNodes cluster, Path alone, Path sources) throws IOException, InterruptedException {
+        Path name = Path.of("large");
+        try (FileChannel file =
+                FileChannel.open(sources.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            for (int i = 0; i < largeMebibytes; i++) {
+                file.write(ByteBuffer.wrap(bytes(BLOCK_BYTES)));
+            }
+        }
+        copies(cluster, alone, sources, List.of(name), "a file of " + largeMebibytes + " MiB");
+
+        long middle = (long) largeMebibytes * BLOCK_BYTES / 2;
+        byte changed = (byte) ~byteAt(cluster.folder(1).resolve(name), middle);
+        long start = System.nanoTime();
+        try (FileChannel file = FileChannel.open(cluster.folder(1).resolve(name), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {changed}), middle);
+        }
+        for (int node = 2; node <= cluster.size(); node++) {
+            Path file = cluster.folder(node).resolve(name);
+            await(file, () -> byteAt(file, middle) == changed, start);
+        }
+        row("one byte changed in it", "", seconds(start));
+    }
+
+    private static byte byteAt(Path path, long offset) throws IOException {
+        ByteBuffer one = ByteBuffer.allocate(1);
+        try (FileChannel file = FileChannel.open(path)) {
+            file.read(one, offset);
+        }
+        return one.get(0);
+    }
+
+    /// Times the disk alone with one copy for each other node, then the cluster with a copy into the first node's
+    /// folder.
+    private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        for (int node = 2; node <= cluster.size(); node++) {
+            copy(sources, names, Files.createTempDirectory(alone, "copy"));
+        }
+        new ProcessBuilder("sync", "-f", alone.toString()).inheritIO().start().waitFor();
+        String withoutNodes = seconds(start);
+
+        start = System.nanoTime();
+        copy(sources, names, cluster.folder(1));
+        for (int node = 2; node <= cluster.size(); node++) {
+            for (Path name : names) {
+                Path file = cluster.folder(node).resolve(name);
+                await(file, () -> Files.exists(file), start);
+            }
+        }
+        row(what, withoutNodes, seconds(start));
+    }
+
+    private static void copy(Path from, List<Path> names, Path to) throws IOException {
+        for (Path name : names) {
+            Files.copy(from.resolve(name), to.resolve(name));
+        }
+    }
+
+    private static String seconds(long startNanos) {
+        return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - startNanos) / 1e9);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.lockstep.interfaces.cli.demo;
+
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.cli.config.HistoryOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Starts one process for each node.
+@Command(name = "demo", description = "Run a whole cluster on this machine in the foreground; Ctrl-C stops it.")
+public final class DemoCommand implements Callable<Integer> {
+    private static final int NODES_MAX = 9;
+    private static final int PORT_MAX = 65_535;
+    private static final Path DATA = Path.of("data");
+
+    @Option(names = "--nodes", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
+    private int nodes = 3;
+
+    @Option(names = "--data", description = "Parent directory of the folders (default: ${DEFAULT-VALUE}).")
+    private Path data = DATA;
+
+    @Option(
+            names = "--raft-port",
+            description = "First port for connections between the nodes (default: ${DEFAULT-VALUE}).")
+    private int raftPort = 8001;
+
+    @Option(names = "--http-port", description = "First port for the API (default: ${DEFAULT-VALUE}).")
+    private int httpPort = 9001;
+
+    @Mixin
+    private HistoryOptions history = new HistoryOptions();
+
+    private volatile boolean isClaimed;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (nodes < 1 || nodes > NODES_MAX) {
+            System.err.println("lockstep: --nodes must be 1 to " + NODES_MAX);
+            return ExitCode.WRONG_USAGE;
+        }
+        if (!isPortRange(raftPort) || !isPortRange(httpPort) || Math.abs(raftPort - httpPort) < nodes) {
+            System.err.println("lockstep: --raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1) + " and "
+                    + nodes + " or more apart");
+            return ExitCode.WRONG_USAGE;
+        }
+        List<String> options;
+        try {
+            options = history.arguments();
+        } catch (InvalidConfiguration malformed) {
+            System.err.println("lockstep: " + malformed.getMessage());
+            return ExitCode.WRONG_USAGE;
+        }
+        LocalNodes cluster = new LocalNodes(data, ports(raftPort), ports(httpPort), options);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(cluster)));
+        try {
+            DemoRecord.requireSameOptions(data, nodes, raftPort, httpPort);
+            DemoRecord.requireNoneRunning(data);
+            cluster.requirePorts();
+            DemoRecord.claim(data, nodes, raftPort, httpPort);
+            isClaimed = true;
+            System.out.println("starting " + nodes + (nodes == 1 ? " node ..." : " nodes ..."));
+            long startedNanos = System.nanoTime();
+            if (!cluster.start()) {
+                return ExitCode.FAILED;
+            }
+            printReady(cluster, (System.nanoTime() - startedNanos) / 1e9);
+            return watch(cluster);
+        } catch (StartRefused | IOException refused) {
+            System.err.println("lockstep: " + refused.getMessage());
+            return ExitCode.FAILED;
+        }
+    }
+
+    private boolean isPortRange(int first) {
+        return first >= 1 && first + nodes - 1 <= PORT_MAX;
+    }
+
+    private List<Integer> ports(int first) {
+        return IntStream.range(first, first + nodes).boxed().toList();
+    }
+
+    private void printReady(LocalNodes cluster, double seconds) throws IOException, InterruptedException {
+        String leader = Objects.requireNonNullElse(cluster.api(1).status().leader(), "none");
+        System.out.printf(Locale.ROOT, "ready after %.1f s%n%n", seconds);
+        for (int i = 1; i <= nodes; i++) {
+            System.out.printf(
+                    "  node%d   folder %s   API http://127.0.0.1:%d   pid %d%s%n",
+                    i,
+                    cluster.folder(i),
+                    cluster.apiPort(i),
+                    cluster.process(i).pid(),
+                    leader.equals("node" + i) ? "   leader" : "");
+        }
+        String where = data.equals(DATA) ? "" : " --data " + data;
+        System.out.println();
+        System.out.println("Try in another terminal:");
+        System.out.println();
+        System.out.println("  echo \"Hello World!\" > " + data.resolve("node1/hello.txt"));
+        System.out.println("  cat " + data + "/node*/hello.txt");
+        System.out.println("  ./lockstep status" + where);
+        System.out.println("  ./lockstep verify" + where);
+        if (nodes > 2) {
+            System.out.println("  kill -9 " + cluster.process(1).pid()
+                    + "        # node1 is gone; go on writing in the other folders");
+        }
+        System.out.println();
+        System.out.println("Ctrl-C stops all nodes; the same command starts them again with what they had.");
+    }
+
+    private static int watch(LocalNodes cluster) throws InterruptedException {
+        Set<Process> reported = new HashSet<>();
+        while (reported.size() < cluster.size()) {
+            for (int i = 1; i <= cluster.size(); i++) {
+                Process process = cluster.process(i);
+                if (!process.isAlive() && !cluster.isStopping() && reported.add(process)) {
+                    System.out.println("node" + i + " ended with status " + process.exitValue()
+                            + "; to start it again, in another terminal:");
+                    System.out.println("  ./lockstep " + String.join(" ", cluster.arguments(i)));
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+        System.err.println("lockstep: all nodes have ended");
+        return ExitCode.FAILED;
+    }
+
+    private void stop(LocalNodes cluster) {
+        boolean isAnyStopped = cluster.stop();
+        if (isClaimed) {
+            DemoRecord.release(data);
+        }
+        if (isAnyStopped) {
+            System.out.println("all nodes have ended; what they hold stays in " + data);
+        }
+    }
+}

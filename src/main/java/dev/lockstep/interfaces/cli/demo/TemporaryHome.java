@@ -1,0 +1,24 @@
+package dev.lockstep.interfaces.cli.demo;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/// A directory that is deleted on close.
+record TemporaryHome(Path path) implements AutoCloseable {
+    /// @param parent on the desired disk
+    static TemporaryHome in(Path parent, String prefix) throws IOException {
+        return new TemporaryHome(Files.createTempDirectory(parent, prefix));
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Stream<Path> all = Files.walk(path)) {
+            for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(one);
+            }
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package dev.lockstep.interfaces.cli.demo;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Retention;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.members.Invitation;
+import dev.lockstep.cluster.members.JoinTerms;
+import dev.lockstep.cluster.members.Peers;
+import dev.lockstep.cluster.members.setup.Joining;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.api.ApiServer;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.config.ConfigFile;
+import dev.lockstep.interfaces.cli.server.NodeRun;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.node.config.Tuning;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Runs a cluster in this process for a few seconds with a typical load. With `-XX:AOTCacheOutput`, the JVM
+/// records the loaded classes and the hot code; nodes with that cache start faster and process their first edits
+/// faster. Leaves no files behind.
+@Command(name = "train", hidden = true, description = "Exercise a small cluster, for the JVM's ahead-of-time cache.")
+public final class TrainCommand implements Callable<Integer> {
+    private static final int NODES = 3;
+    private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);
+
+    @Option(names = "--edits", description = "How many (default: ${DEFAULT-VALUE}).")
+    private int edits = 600;
+
+    @Option(names = "--files", description = "Copied at once (default: ${DEFAULT-VALUE}).")
+    private int files = 4000;
+
+    @Option(names = "--medium-files", description = "Copied at once (default: ${DEFAULT-VALUE}).")
+    private int mediumFiles = 250;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Path> folders = new ArrayList<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try {
+            try (TemporaryHome home =
+                    TemporaryHome.in(Path.of(System.getProperty("java.io.tmpdir")), "lockstep-train")) {
+                try {
+                    runIn(home.path());
+                } finally {
+                    nodes.forEach(Node::close);
+                }
+            }
+            return ExitCode.OK;
+        } catch (IOException | StartRefused failed) {
+            System.err.println("lockstep: training failed: " + failed.getMessage());
+            return ExitCode.FAILED;
+        }
+    }
+
+    private void runIn(Path home) throws IOException, StartRefused, InterruptedException {
+        startNodes(home);
+        try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, nodes.getFirst())) {
+            ApiClient client = ApiClient.connect(api.address().toString(), home, null);
+            for (int edit = 0; edit < edits; edit++) {
+                edit(edit);
+                if (edit % 100 == 0) {
+                    client.get("/v1/status");
+                    client.get("/readyz");
+                }
+            }
+            copyMany("small", files, 100);
+            copyMany("medium", mediumFiles, 5000);
+            deleteMany("small");
+            deleteMany("medium");
+        }
+        trainServers(Files.createDirectory(home.resolve("servers")));
+    }
+
+    /// Real servers have keys and a configuration file.
+    private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
+        NodeConfig first = configured(home, "first");
+        try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {
+            joining.found();
+        }
+        Node founder = start(first);
+        nodes.add(founder);
+        Invitation invitation =
+                Invitation.parse(List.of(founder.members().invite().split(" ")).getLast());
+        NodeConfig second = configured(home, "second");
+        try (Joining joining = new Joining(second.home(), second.address(), second.bound());
+                Joining.Invited invited = joining.ask(first.address(), invitation)) {
+            var _ = invited.plan(_ -> {});
+            Address _ = invited.join(JoinTerms.USUAL, false);
+        }
+        nodes.add(start(second));
+        byte[] content = content(0, 5000);
+        Files.write(first.folder().resolve("f"), content);
+        awaitContent(second.folder().resolve("f"), content);
+        try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, founder);
+                ApiServer _ = ApiServer.start(second.http(), null, nodes.getLast())) {
+            founder.announceApi(api.address());
+            trainCommand(home.resolve("first.toml"));
+        }
+    }
+
+    /// Reads its file back, as a server does. The environment has no say: it may name a real folder.
+    private static NodeConfig configured(Path home, String name) throws IOException, InvalidConfiguration {
+        Path file = home.resolve(name + ".toml");
+        new ConfigFile(
+                        file,
+                        Map.of(
+                                ConfigFile.ID,
+                                name,
+                                ConfigFile.FOLDER,
+                                home.resolve(name).toString()))
+                .write();
+        Path folder = Path.of(Objects.requireNonNull(ConfigFile.read(file).get(ConfigFile.FOLDER)));
+        return new NodeConfig(
+                new NodeHome(new NodeId(name), folder, NodeConfig.defaultState(folder)),
+                new Address("127.0.0.1", LocalNodes.freePort()),
+                new Address("127.0.0.1", 0),
+                new Tuning.Fixed(Retention.DEFAULT));
+    }
+
+    /// Commands have their own, smaller cache: loading the one for nodes would take longer than most commands run.
+    private static void trainCommand(Path config) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(Jvm.COMMAND.training());
+        command.addAll(List.of("status", "--config", config.toString()));
+        int code = new ProcessBuilder(command).inheritIO().start().waitFor();
+        if (code != ExitCode.OK) {
+            throw new IOException("the command ended with " + code);
+        }
+    }
+
+    private void startNodes(Path home) throws IOException, InvalidConfiguration, InterruptedException {
+        SortedMap<NodeId, Address> peers = new TreeMap<>();
+        for (int i = 1; i <= NODES; i++) {
+            peers.put(new NodeId("node" + i), new Address("127.0.0.1", LocalNodes.freePort()));
+        }
+        try (ExecutorService starting = Executors.newCachedThreadPool()) {
+            List<Future<Node>> started = new ArrayList<>();
+            for (NodeId id : peers.keySet()) {
+                Path folder = Files.createDirectory(home.resolve(id.value()));
+                folders.add(folder);
+                NodeConfig config = new NodeConfig(
+                        id, folder, NodeConfig.defaultState(folder), new Peers(peers), new Address("127.0.0.1", 0));
+                started.add(starting.submit(() -> start(config)));
+            }
+            for (Future<Node> one : started) {
+                nodes.add(Futures.get(one));
+            }
+        }
+    }
+
+    private static Node start(NodeConfig config) throws StartRefused, IOException, InterruptedException {
+        return Node.start(config, line -> {}, cause -> NodeRun.fail(config, cause));
+    }
+
+    /// Creates, edits, renames or deletes a file, on alternating nodes.
+    private void edit(int number) throws IOException, InterruptedException {
+        Path folder = folders.get(number / 8 % NODES);
+        String name = "f" + number % 40;
+        byte[] content = ("edit " + number).repeat(10).getBytes(StandardCharsets.UTF_8);
+        if (number % 16 == 15) {
+            Files.deleteIfExists(folder.resolve(name));
+        } else if (number % 16 == 7) {
+            Path written = Files.write(folder.resolve(name + ".new"), content);
+            Files.move(written, folder.resolve(name), java.nio.file.StandardCopyOption.ATOMIC_MOVE);
+        } else {
+            Files.write(folder.resolve(name), content);
+        }
+        if (number % 16 != 15) {
+            for (Path other : folders) {
+                awaitContent(other.resolve(name), content);
+            }
+        }
+    }
+
+    /// Copies a directory of files into one folder. Those of medium size do not travel in the log.
+    private void copyMany(String directory, int count, int words) throws IOException, InterruptedException {
+        // The first half is moved in, and found by listing; the other one has events.
+        Path outside = folders.getFirst().resolveSibling(directory);
+        Path copied = folders.getFirst().resolve(directory);
+        for (int file = 0; file < count; file++) {
+            if (file == count / 2) {
+                Files.move(outside, copied);
+            }
+            Path path = (file < count / 2 ? outside : copied).resolve(name(file));
+            Files.createDirectories(path.getParent());
+            Files.write(path, content(file, words));
+        }
+        for (Path folder : folders) {
+            for (int file = 0; file < count; file++) {
+                awaitContent(folder.resolve(directory).resolve(name(file)), content(file, words));
+            }
+        }
+    }
+
+    private static String name(int file) {
+        return "d" + file / 80 + "/f" + file;
+    }
+
+    private void deleteMany(String directory) throws IOException, InterruptedException {
+        try (Stream<Path> paths = Files.walk(folders.getFirst().resolve(directory))) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+        for (Path folder : folders) {
+            await("a deletion", folder.resolve(directory), Files::notExists);
+        }
+    }
+
+    private static byte[] content(int file, int words) {
+        return ("file " + file + " ").repeat(words).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void awaitContent(Path file, byte[] content) throws IOException, InterruptedException {
+        await("an edit", file, path -> Files.exists(path) && Arrays.equals(Files.readAllBytes(path), content));
+    }
+
+    private static void await(String change, Path path, DirectoryStream.Filter<Path> hasArrived)
+            throws IOException, InterruptedException {
+        if (!Polling.every(Duration.ofNanos(200_000)).atMost(ARRIVAL_MAX).until(() -> hasArrived.accept(path))) {
+            throw new IOException(change + " did not arrive: " + path);
+        }
+    }
+}

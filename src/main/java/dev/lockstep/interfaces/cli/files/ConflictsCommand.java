@@ -1,0 +1,154 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.history.edit.Conflict;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.cli.text.ProgressLine;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "conflicts", description = "List the conflict copies.", subcommands = ConflictsCommand.Settle.class)
+public final class ConflictsCommand implements Callable<Integer> {
+    public static final List<String> CHOICES = List.of("file", "copy", "both");
+    private static final String ALL = "/v1/conflicts?limit=20000";
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            ApiClient.Answer answer = client.get(ALL);
+            if (isJson) {
+                System.out.println(answer.text());
+            } else {
+                answer.as(Responses.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    @Command(
+            name = "settle",
+            description = "Settle all conflicts, or those at and below PATH. Versions that lose stay in the history.")
+    static final class Settle implements Callable<Integer> {
+
+        private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+        /// The node puts settlements that arrive together into one entry of the log.
+        private static final int AT_ONCE = 16;
+
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its copy, or a directory.")
+        private @Nullable String path;
+
+        @Option(
+                names = "--keep",
+                required = true,
+                description = "file: delete the copy. copy: it replaces the file. both: it gets an ordinary name.")
+        private String keep = "";
+
+        @Option(names = "--node", description = "Only the copies with the changes of this node.")
+        private @Nullable String node;
+
+        @Option(names = "--dry-run", description = "Only list the copies.")
+        private boolean isTrial;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (!CHOICES.contains(keep)) {
+                LogFormat.tell("--keep is one of " + String.join(", ", CHOICES));
+                return ExitCode.WRONG_USAGE;
+            }
+            return api.run(this::settle);
+        }
+
+        /// Lists again after each round: a file with several copies changes with each of them.
+        private int settle(ApiClient client) throws IOException, InterruptedException {
+            String top = path == null ? "" : MeantPath.find(path, Path.of(""), client);
+            client.requireKnown(node);
+            List<Conflict> open = chosen(top, client);
+            if (isTrial) {
+                open.forEach(one -> System.out.println(one.copy()));
+                return ExitCode.OK;
+            }
+            int settled = 0;
+            List<String> refusals = List.of();
+            while (!open.isEmpty()) {
+                refusals = round(open, client);
+                settled += open.size() - refusals.size();
+                open = refusals.size() == open.size() ? List.of() : chosen(top, client);
+            }
+            System.out.println(settled + (settled == 1 ? " conflict is" : " conflicts are") + " settled");
+            refusals.forEach(LogFormat::tell);
+            return refusals.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        }
+
+        private List<Conflict> chosen(String top, ApiClient client) throws IOException {
+            return client.get(ALL).as(Responses.Copies.class).conflicts().stream()
+                    .filter(one -> node == null || node.equals(one.copyNode()))
+                    .filter(one -> top.isEmpty()
+                            || Stream.of(one.file(), one.copy()).anyMatch(side -> (side + "/").startsWith(top + "/")))
+                    .toList();
+        }
+
+        /// @return a line for each conflict that stays
+        private List<String> round(List<Conflict> conflicts, ApiClient client)
+                throws IOException, InterruptedException {
+            List<Callable<Optional<String>>> calls = new ArrayList<>();
+            AtomicInteger done = new AtomicInteger();
+            conflicts.forEach(one -> calls.add(() -> {
+                Optional<String> refusal = refusal(one, client);
+                done.incrementAndGet();
+                return refusal;
+            }));
+            try (ProgressLine _ = new ProgressLine(() -> done + " of " + conflicts.size() + " conflicts are settled");
+                    ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+                List<String> refusals = new ArrayList<>();
+                for (Future<Optional<String>> call : threads.invokeAll(calls)) {
+                    Futures.get(call).ifPresent(refusals::add);
+                }
+                return refusals;
+            } catch (IOException failed) {
+                throw new IOException("the node has stopped answering: repeat this command", failed);
+            }
+        }
+
+        private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
+            RequestBodies.Decide asked =
+                    new RequestBodies.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
+            ApiClient.Answer answer = client.post("/v1/conflicts/settle", asked, TIMEOUT);
+            return answer.statusCode() == HttpURLConnection.HTTP_OK
+                    ? Optional.empty()
+                    : Optional.of(
+                            conflict.copy() + " stays: " + answer.refusal().getMessage());
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.history.erase.ErasurePlan;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.Consent;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.ProgressLine;
+import dev.lockstep.interfaces.cli.text.Table;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+
+@Command(
+        name = "erase",
+        description =
+                "Remove the old versions of a file or directory permanently from all members. Shows its plan first, and"
+                        + " never touches a current file.")
+public final class EraseCommand implements Callable<Integer> {
+    /// For a deletion that was typed just before this command.
+    private static final Duration SYNC_MAX = Duration.ofSeconds(5);
+
+    private static final Duration ANSWER_MAX = Duration.ofHours(1);
+    private static final Duration ASK_EVERY = Duration.ofMillis(250);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", description = "A file or directory in the folder, which may have been deleted.")
+    private String path = "";
+
+    @Option(
+            names = "--older-than",
+            paramLabel = "MOMENT",
+            description = "Only versions that were replaced or deleted before a moment, such as 7d or 2026-12-21.")
+    private @Nullable String olderThan;
+
+    @Option(names = "--dry-run", description = "Only show what would be erased.")
+    private boolean isDry;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isAgreed;
+
+    @Option(names = "--json", description = "Print the plan as JSON; with --yes, together with the result.")
+    private boolean isJson;
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description =
+                    "How long to wait for all members, in seconds or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 120;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        // An unset variable in a script must not mean the whole folder.
+        if (path.isBlank()) {
+            System.err.println(
+                    "lockstep: the path is empty; name a file or directory, or the folder itself to erase everything old");
+            return ExitCode.WRONG_USAGE;
+        }
+        if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
+            System.err.println(
+                    "lockstep: there is no terminal to ask for confirmation; add --dry-run to see the plan, or --yes");
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.run(this::erase);
+    }
+
+    private int erase(ApiClient client) throws IOException, InterruptedException {
+        path = volume.resolve(path, client);
+        String uri = "/v1/erase/" + PathArgument.uri(path, client);
+        String moment = olderThan == null ? null : Moment.of(olderThan, client);
+        var _ = client.sync(SYNC_MAX);
+        ApiClient.Answer planned = client.post(uri, new RequestBodies.Erase(moment, true, null), ANSWER_MAX);
+        ErasurePlan plan = planned.as(ErasurePlan.class);
+        boolean isPlanOnly = isDry || (isJson && !isAgreed);
+        if (!isJson || isPlanOnly) {
+            System.out.println(isJson ? planned.text() : text(plan, path));
+        }
+        if (isPlanOnly) {
+            return ExitCode.OK;
+        }
+        if (!isAgreed && !Consent.ask("This cannot be undone. Erase?")) {
+            return ExitCode.FAILED;
+        }
+        long index = client.post(
+                        uri, new RequestBodies.Erase(Long.toString(plan.until()), false, plan.now()), ANSWER_MAX)
+                .as(Responses.ErasureOrder.class)
+                .index();
+        List<String> unfinished = awaitMembers(client);
+        if (isJson) {
+            ObjectNode result =
+                    ((ObjectNode) ApiClient.parse(planned)).put("index", index).put("done", unfinished.isEmpty());
+            unfinished.forEach(result.putArray("unfinished")::add);
+            System.out.println(result);
+        } else if (unfinished.isEmpty()) {
+            System.out.println(
+                    "Erased on every member. Backups, removed servers and free disk blocks are out of reach.");
+        }
+        if (unfinished.isEmpty()) {
+            return ExitCode.OK;
+        }
+        System.err.println(
+                "lockstep: the erasure is not finished on " + String.join(", ", unfinished)
+                        + "; it continues by itself, also on a member that returns later, and lockstep status lists it until then");
+        return ExitCode.NOT_IN_TIME;
+    }
+
+    /// @return the members that have not finished in time
+    private List<String> awaitMembers(ApiClient client) throws InterruptedException {
+        AtomicReference<List<String>> unfinished = new AtomicReference<>(List.of("any member"));
+        try (ProgressLine _ =
+                new ProgressLine(() -> "waiting for " + String.join(", ", Objects.requireNonNull(unfinished.get())))) {
+            return Polling.every(ASK_EVERY)
+                    .atMost(Duration.ofSeconds(timeoutSeconds))
+                    .poll(
+                            () -> unfinished.updateAndGet(
+                                    before -> erasing(client).orElse(before)),
+                            List::isEmpty);
+        }
+    }
+
+    /// @return empty while the node does not answer, for example during a restart
+    private static Optional<List<String>> erasing(ApiClient client) {
+        try {
+            return Optional.of(
+                    client.quietly("/v1/status").as(NodeStatus.class).history().erasing());
+        } catch (IOException unanswered) {
+            return Optional.empty();
+        }
+    }
+
+    private static String text(ErasurePlan plan, String path) {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                plan.versions() == 0
+                        ? "The history of " + path + " has no version to erase."
+                        : "To erase: " + count(plan.versions(), "old version") + " of " + count(plan.files(), "file")
+                                + ", " + (plan.bytes() < 1024 ? count(plan.bytes(), "byte") : Table.size(plan.bytes()))
+                                + " in all.");
+        plan.some().forEach(one -> lines.add("  " + one));
+        if (plan.files() > plan.some().size() && plan.some().size() == ErasurePlan.SOME_MAX) {
+            lines.add("  and more");
+        }
+        if (plan.current() > 0) {
+            lines.add(count(plan.current(), "current file") + (plan.current() == 1 ? " stays." : " stay.")
+                    + " To erase a current version, change or delete its file first.");
+        }
+        if (!plan.shared().isEmpty()) {
+            lines.add("These paths have the same content now or in their history, and keep it:");
+            plan.shared().forEach(one -> lines.add("  " + one));
+        }
+        if (plan.hasMoreShared()) {
+            lines.add("  and more");
+        }
+        return String.join("\n", lines);
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,40 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.text.Amount;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "forget",
+        description = "Stop replicating ignored files that the cluster already has; they stay on every node.")
+public final class ForgetCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", description = "Path in the folder; includes everything below a directory.")
+    private String path = "";
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 60;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Duration timeout = Duration.ofSeconds(timeoutSeconds);
+        return api.run(client -> {
+            String uri = "/v1/forget/" + PathArgument.parse(path, client).uri();
+            return ApiOptions.print(
+                    client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
+                    "not replicated any more");
+        });
+    }
+}

@@ -1,0 +1,74 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.checks.IgnoreCheck;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "ignored",
+        description =
+                "Show whether paths are ignored, and the deciding line of .lockstepignore. The exit status is 0 if all"
+                        + " are ignored, else 1. The paths need not exist.")
+public final class IgnoredCommand implements Callable<Integer> {
+    private static final String FILE = ".lockstepignore";
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(
+            paramLabel = "PATH",
+            arity = "1..*",
+            description = "Path in the folder; a missing path with a / at the end is treated as a directory.")
+    private List<String> paths = new ArrayList<>();
+
+    @Option(names = "--json", description = "Print the API's JSON, one line for each path.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            boolean isAll = true;
+            Set<String> problems = new LinkedHashSet<>();
+            for (String path : paths) {
+                ApiClient.Answer response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
+                        + (path.endsWith("/") ? "?type=directory" : ""));
+                IgnoreCheck.Ruling answer = response.as(IgnoreCheck.Ruling.class);
+                System.out.println(isJson ? response.text() : text(answer) + generated(answer));
+                isAll &= answer.ignored();
+                problems.addAll(answer.allProblems());
+            }
+            problems.forEach(problem -> System.err.println("lockstep: " + problem));
+            return isAll ? ExitCode.OK : ExitCode.FAILED;
+        });
+    }
+
+    private static String generated(IgnoreCheck.Ruling answer) {
+        return answer.generated() != null && !answer.ignored()
+                ? "; generated, so the first version wins (" + answer.generated() + ")"
+                : "";
+    }
+
+    private static String text(IgnoreCheck.Ruling answer) {
+        String path = answer.path();
+        if (answer.rule() == null) {
+            return path + ": not ignored";
+        }
+        String rule = FILE + ":" + answer.line() + ": " + answer.rule();
+        boolean isExcepted = answer.rule().startsWith("!");
+        if (answer.ignored() || isExcepted) {
+            return path + ": " + (isExcepted ? "not " : "") + "ignored by " + rule;
+        }
+        return path + ": replicated since before " + rule + "; to end that: lockstep forget " + path;
+    }
+}

@@ -1,0 +1,179 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ChangeStream;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Screen;
+import dev.lockstep.interfaces.cli.text.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(name = "journal", description = "Show who changed what in a directory or the whole folder, newest first.")
+public final class JournalCommand implements Callable<Integer> {
+    public static final List<String> KINDS =
+            List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
+
+    private static final int PAGE = 1_000;
+    /// Deletions that may go on at the same time.
+    private static final int JOINED_MAX = 10;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(
+            names = "--since",
+            paramLabel = "MOMENT",
+            description = "Only changes after a log index, or since a time such as 13:00, 2h or yesterday.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--what",
+            description =
+                    "Only one kind: created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone or erased.")
+    private @Nullable String what;
+
+    @Option(names = "--node", description = "Only changes made on this node.")
+    private @Nullable String node;
+
+    @Option(
+            names = "--who",
+            paramLabel = "NAME",
+            description = "Only changes by this user of the API, or of files that this user owns.")
+    private @Nullable String who;
+
+    @Option(names = "-n", paramLabel = "COUNT", description = "Number of lines (default: ${DEFAULT-VALUE}).")
+    private int count = 50;
+
+    @Option(names = "--json", description = "Print one JSON object for each change.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            path = volume.resolve(path, client);
+            client.requireKnown(node);
+            String uri = "/v1/journal/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + PAGE
+                    + (since == null ? "" : "&since=" + Moment.of(since, client))
+                    + (what == null ? "" : "&what=" + PathArgument.encode(what))
+                    + (who == null ? "" : "&who=" + PathArgument.encode(who))
+                    + (node == null ? "" : "&node=" + PathArgument.encode(node));
+            List<Row> rows = new ArrayList<>();
+            String before = "";
+            while (true) {
+                List<ChangeStream.Received> changes =
+                        ChangeStream.Received.in(ApiClient.parse(client.get(uri + before)));
+                for (ChangeStream.Received change : changes) {
+                    add(rows, change);
+                }
+                if (changes.isEmpty() || rows.size() > count) {
+                    break;
+                }
+                before = "&before=" + changes.getLast().line().index();
+            }
+            print(rows.subList(0, Math.clamp(count, 0, rows.size())));
+            return ExitCode.OK;
+        });
+    }
+
+    private void print(List<Row> rows) {
+        if (isJson || !Screen.OUT.isTerminal()) {
+            rows.forEach(row ->
+                    System.out.println(isJson ? row.json.toString() : WatchCommand.text(row.change) + row.more()));
+            return;
+        }
+        Table table = new Table(0, 1);
+        for (Row row : rows) {
+            Responses.ChangeLine change = row.change;
+            String kind = change.what();
+            table.add(
+                    new Table.Cell(Long.toString(change.index()), Screen.Colour.FAINT),
+                    Moment.shown(change.time()),
+                    change.node(),
+                    Objects.toString(change.who(), ""),
+                    new Table.Cell(kind, Screen.Colour.ofChange(kind)),
+                    WatchCommand.paths(change) + row.more());
+        }
+        System.out.print(table);
+    }
+
+    /// Joins the deletion of a directory with those of its entries. Of one commit, they may come before it.
+    private void add(List<Row> rows, ChangeStream.Received change) {
+        Row row = new Row(change);
+        if (!isJson) {
+            for (Row newer : rows.subList(Math.max(0, rows.size() - JOINED_MAX), rows.size())) {
+                if (newer.takes(row)) {
+                    return;
+                }
+            }
+            rows.removeIf(row::takes);
+        }
+        rows.add(row);
+    }
+
+    /// A change, or the deletion of a directory with everything in it.
+    private static final class Row {
+        private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+
+        private final JsonNode json;
+        private final Responses.ChangeLine change;
+        private Responses.ChangeLine first;
+        private int files;
+
+        private Row(ChangeStream.Received received) {
+            this.json = received.json();
+            this.change = received.line();
+            this.first = change;
+        }
+
+        private boolean takes(Row other) {
+            boolean isInside = isDeletion(change)
+                    && isDeletion(other.change)
+                    && other.change.node().equals(change.node())
+                    && other.change.path().startsWith(change.path() + "/")
+                    && isSoonAfter(other.change, first);
+            if (isInside) {
+                first = other.first;
+                files += other.files + (other.change.type().equals("directory") ? 0 : 1);
+            }
+            return isInside;
+        }
+
+        private static boolean isDeletion(Responses.ChangeLine change) {
+            return change.what().equals("deleted");
+        }
+
+        private static boolean isSoonAfter(Responses.ChangeLine older, Responses.ChangeLine newer) {
+            return older.time() != null
+                    && newer.time() != null
+                    && Duration.between(Instant.parse(older.time()), Instant.parse(newer.time()))
+                                    .abs()
+                                    .compareTo(PAUSE_MAX)
+                            <= 0;
+        }
+
+        private String more() {
+            return files == 0 ? "" : "  (and " + files + (files == 1 ? " file)" : " files)");
+        }
+    }
+}

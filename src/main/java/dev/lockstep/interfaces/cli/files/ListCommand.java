@@ -1,0 +1,139 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Screen;
+import dev.lockstep.interfaces.cli.text.Table;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "ls", description = "List a directory as the cluster has agreed on it.")
+public final class ListCommand implements Callable<Integer> {
+
+    /// The most entries in one answer of a node.
+    private static final int PAGE = 10_000;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(names = "--deleted", description = "Also list deleted files below it that can be restored.")
+    private boolean isDeleted;
+
+    @Option(
+            names = "--long",
+            description = "Show the size and time of deleted files even if the output is not a terminal.")
+    private boolean isLong;
+
+    @Option(names = "--at", paramLabel = "MOMENT", description = "List it as it was at an earlier moment.")
+    private @Nullable String at;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Option(
+            names = "--local",
+            description = "Read the state of this node alone: works without a majority, and may be out of date.")
+    private boolean isLocal;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            path = volume.resolve(path, client);
+            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+            String below = uri.isEmpty() ? "" : "/" + uri;
+            String request = "/v1/list" + below + "?deleted=" + isDeleted + (isLocal ? "&consistency=local" : "")
+                    + (at == null ? "" : "&at=" + Moment.of(at, client));
+            for (String after = ""; ; ) {
+                ApiClient.Answer response = client.get(request + after);
+                if (response.statusCode() != 200) {
+                    return ApiOptions.unread(response.refusal());
+                }
+                Listing listing = response.as(Listing.class);
+                List<Listing.ListedEntry> entries = listing.entries();
+                boolean isLast = isJson || listing.isWhole() || entries.size() < PAGE;
+                System.out.println(
+                        isJson
+                                ? response.text()
+                                : ((Screen.OUT.isTerminal() ? table(listing) : text(listing))
+                                                + (isLast ? deleted(listing) : ""))
+                                        .stripTrailing());
+                if (isLast) {
+                    return ExitCode.OK;
+                }
+                after = "&after=" + URLEncoder.encode(entries.get(PAGE - 1).name(), StandardCharsets.UTF_8);
+            }
+        });
+    }
+
+    private static String table(Listing listing) {
+        Table table = new Table(1);
+        for (Listing.ListedEntry entry : listing.entries()) {
+            boolean isDirectory = entry.type().equals("directory");
+            boolean isCopy = entry.isConflictCopy();
+            table.add(
+                    entry.mode(),
+                    entry.size() == null ? "-" : Table.size(entry.size()),
+                    entry.revision(),
+                    Moment.local(entry.modified()),
+                    new Table.Cell(
+                            entry.name() + (isDirectory ? "/" : ""),
+                            isDirectory ? Screen.Colour.BLUE : isCopy ? Screen.Colour.YELLOW : Screen.Colour.NONE));
+        }
+        return table.toString();
+    }
+
+    private static String text(Listing listing) {
+        StringBuilder text = new StringBuilder();
+        for (Listing.ListedEntry entry : listing.entries()) {
+            boolean isDirectory = entry.type().equals("directory");
+            text.append(String.format(
+                    "%s %12s %-12s %-20s %s%s%s%n",
+                    entry.mode(),
+                    isDirectory ? "-" : entry.size(),
+                    entry.revision(),
+                    Moment.whole(entry.modified(), ZoneId.systemDefault()),
+                    entry.name(),
+                    isDirectory ? "/" : "",
+                    entry.isConflictCopy() ? "  (conflict copy)" : ""));
+        }
+        return text.toString();
+    }
+
+    /// Scripts match the short form, and an older node sends no other.
+    private String deleted(Listing listing) {
+        StringBuilder text = new StringBuilder();
+        if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {
+            Table table = new Table(1);
+            listing.deletedFiles()
+                    .forEach(file ->
+                            table.add("deleted:", Table.size(file.size()), Moment.local(file.time()), file.path()));
+            text.append(table);
+        } else {
+            listing.deleted()
+                    .forEach(path -> text.append("deleted: ").append(path).append('\n'));
+        }
+        if (!listing.isWhole()) {
+            text.append("and more\n");
+        }
+        return text.toString();
+    }
+}

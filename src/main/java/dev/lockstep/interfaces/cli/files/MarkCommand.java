@@ -1,0 +1,99 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.history.verify.SyncReport;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Marks;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+
+@Command(
+        name = "mark",
+        description = "Name the present moment, for all commands that take one; without NAME, list the names. They are"
+                + " in the file .lockstepmarks.")
+public final class MarkCommand implements Callable<Integer> {
+    private static final Pattern NAME = Pattern.compile("(?![/#-])[^\\s\\p{Cc}]{1,100}");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Such as release-42; without spaces.")
+    private String name = "";
+
+    @Option(names = "--at", paramLabel = "MOMENT", description = "Name an earlier moment.")
+    private String at = "";
+
+    @Option(names = "--json", description = "Print names and log indexes as JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            if (name.isEmpty()) {
+                Marks marks = Marks.read(client);
+                (isJson ? List.of(JsonMapper.shared().writeValueAsString(marks.all())) : marks.lines())
+                        .forEach(System.out::println);
+                return ExitCode.OK;
+            }
+            if (!NAME.matcher(name).matches() || Moment.isMoment(name)) {
+                System.err.println("lockstep: not a name for a moment: " + name
+                        + "; use one without spaces that is no time, such as release-42");
+                return ExitCode.WRONG_USAGE;
+            }
+            String index = at.isEmpty() ? now(client) : index(client);
+            while (true) {
+                Marks marks = Marks.read(client);
+                Optional<String> known = marks.find(name);
+                if (known.isPresent()) {
+                    System.err.println("lockstep: " + name + " is log index " + known.get()
+                            + " already; to use the name again, delete its line in " + Marks.FILE);
+                    return ExitCode.CONFLICT;
+                }
+                if (marks.add(name, index)) {
+                    System.out.println(
+                            isJson
+                                    ? JsonMapper.shared().writeValueAsString(Map.of(name, Long.parseLong(index)))
+                                    : name + " is log index " + index);
+                    return ExitCode.OK;
+                }
+            }
+        });
+    }
+
+    /// A log index with everything that is in the folder of the node.
+    private static String now(ApiClient client) throws IOException {
+        ApiClient.Answer answer =
+                client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
+        if (answer.statusCode() != 200) {
+            throw new IOException("not everything in the folder is agreed yet: see lockstep sync");
+        }
+        SyncReport report = answer.as(SyncReport.class);
+        report.changing()
+                .forEach(file -> System.err.println("lockstep: the mark lacks the latest changes of "
+                        + (file.path().isEmpty() ? "a file" : file.path()) + ": it " + file.reason()));
+        return Long.toString(report.index());
+    }
+
+    private String index(ApiClient client) throws IOException {
+        ApiClient.Answer answer = client.get("/v1/list?at=" + Moment.of(at, client));
+        if (answer.statusCode() != 200) {
+            throw new IOException(answer.refusal().getMessage());
+        }
+        return Long.toString(answer.as(Listing.class).index());
+    }
+}

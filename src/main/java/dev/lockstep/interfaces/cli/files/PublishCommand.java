@@ -1,0 +1,122 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.history.verify.SyncReport;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.ProgressLine;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "publish",
+        description = "Copy a directory into the folder as a new release, and let the link PATH lead to it. Each server"
+                + " follows the link once it has all files of the release.")
+public final class PublishCommand implements Callable<Integer> {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(
+            paramLabel = "DIRECTORY PATH",
+            arity = "1..2",
+            description = "The directory to copy, and the path in the folder at which it is published. With --back only"
+                    + " the path.")
+    private Path[] paths = {};
+
+    @Option(names = "--back", description = "Publish the release before the current one again.")
+    private boolean isBack;
+
+    @Option(
+            names = "--keep",
+            description = "Number of releases to keep; older ones are deleted (default: ${DEFAULT-VALUE}).")
+    private int keep = 5;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (paths.length != (isBack ? 1 : 2) || keep < 1) {
+            String wrong = keep < 1 ? "--keep needs at least 1" : "name " + (isBack ? "PATH" : "DIRECTORY and PATH");
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong);
+        }
+        return api.run(client -> {
+            NodeStatus status = client.status();
+            String path = MeantPath.find(paths[paths.length - 1].toString(), Path.of(""), client);
+            Path folder = Path.of(status.folder());
+            if (path.isEmpty()) {
+                System.err.println("lockstep: the folder itself cannot be a release; name a path in it");
+                return ExitCode.WRONG_USAGE;
+            }
+            if (!Files.isDirectory(folder)) {
+                System.err.println("lockstep: " + folder + " is not on this machine; publish on " + status.node());
+                return ExitCode.FAILED;
+            }
+            try {
+                publish(new Releases(folder.resolve(path)), folder, client);
+            } catch (FileSystemException refused) {
+                System.err.println("lockstep: " + refused.getFile() + ": "
+                        + (refused.getReason() == null ? refused.getClass().getSimpleName() : refused.getReason()));
+                return ExitCode.FAILED;
+            }
+            return follow(client, path);
+        });
+    }
+
+    private void publish(Releases releases, Path folder, ApiClient client) throws IOException, InterruptedException {
+        Path release;
+        if (isBack) {
+            release = releases.before();
+        } else {
+            Releases.Made made;
+            try (ProgressLine _ = new ProgressLine(() -> "copying " + paths[0] + "; " + client.work())) {
+                made = releases.copy(paths[0]);
+            }
+            release = made.release();
+            System.out.println(
+                    folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
+        }
+        if (releases.isDirectory()) {
+            // It leaves its name to the link in one step only where the files of the release are.
+            var _ = client.sync(ANSWER_MAX);
+        }
+        releases.publish(release);
+        releases.keep(keep);
+        System.out.println(folder.relativize(releases.link()) + " -> " + folder.relativize(release));
+    }
+
+    /// Waits until the servers that answer show the release, and names the others.
+    private static int follow(ApiClient client, String path) throws IOException {
+        SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
+        for (String server : report.absent()) {
+            System.err.println("lockstep: " + server + " does not answer, and follows when it has all files");
+        }
+        for (String server : report.joining()) {
+            System.err.println("lockstep: " + server + " is still joining, and follows when it has all files");
+        }
+        if (report.done()) {
+            System.out.println("published on every server that answers"
+                    + (report.joining().isEmpty() ? "" : ", except " + String.join(", ", report.joining())));
+            return ExitCode.OK;
+        }
+        System.err.println("lockstep: some servers do not have all files yet; " + path + " changes there when they do");
+        return ExitCode.NOT_IN_TIME;
+    }
+}

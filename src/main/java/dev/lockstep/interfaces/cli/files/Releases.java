@@ -1,0 +1,199 @@
+package dev.lockstep.interfaces.cli.files;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The releases of a directory: a link, and beside it a directory with a copy of each release, named by its time.
+/// Their names are in the order in which they were made, even if the clocks of the servers differ.
+///
+/// @param link  to the current release
+/// @param clock of this machine
+record Releases(Path link, InstantSource clock) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH.mm.ss").withZone(ZoneOffset.UTC);
+    private static final int NAME_LENGTH = "2026-12-22T10.00.00".length();
+
+    Releases(Path link) {
+        this(link, InstantSource.system());
+    }
+
+    /// @param files in the release, without directories
+    record Made(Path release, long files) {}
+
+    /// The user can solve the problem.
+    static final class Refused extends IOException {
+        Refused(String message) {
+            super(message);
+        }
+    }
+
+    boolean isDirectory() {
+        return Files.isDirectory(link, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private Path directory() {
+        return link.resolveSibling(link.getFileName() + ".releases");
+    }
+
+    /// Copies a directory as a new release, and removes the copy if that fails.
+    Made copy(Path from) throws IOException, InterruptedException {
+        if (!Files.isDirectory(from)) {
+            throw new Refused(from + " is no directory");
+        }
+        if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
+            throw new Refused(link + " is a file; a release needs a path that is free, a link or a directory");
+        }
+        Files.createDirectories(directory());
+        if (directory().toRealPath().startsWith(from.toRealPath())) {
+            throw new Refused(link + " is in " + from + ": a release cannot have itself in it");
+        }
+        Path release = free(next());
+        try {
+            // Keeps times and permissions, and shares the blocks where the file system can.
+            run("cp", "-a", "--reflink=auto", "-T", "--", from.toString(), release.toString());
+            return new Made(release, compare(from, release));
+        } catch (IOException | InterruptedException failed) {
+            remove(release);
+            throw failed;
+        }
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).inheritIO().start();
+        if (process.waitFor() != 0) {
+            throw new Refused("the release could not be copied; nothing was published");
+        }
+    }
+
+    /// The present time, or one second after the last release if that is later.
+    private Instant next() throws IOException {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        Instant last = Instant.MIN;
+        for (Path release : all()) {
+            Instant time = time(release);
+            last = time != null && time.isAfter(last) ? time : last;
+        }
+        return last.isBefore(now) ? now : last.plusSeconds(1);
+    }
+
+    /// @return null if the name is not a time
+    private static @Nullable Instant time(Path release) {
+        String name = String.valueOf(release.getFileName());
+        try {
+            return TIME.parse(name.substring(0, Math.min(NAME_LENGTH, name.length())), Instant::from);
+        } catch (DateTimeException ofSomebody) {
+            return null;
+        }
+    }
+
+    private Path free(Instant time) throws IOException {
+        String name = TIME.format(time);
+        Path path = directory().resolve(name);
+        for (int i = 2; Files.exists(path, LinkOption.NOFOLLOW_LINKS); i++) {
+            path = directory().resolve(name + "." + i);
+        }
+        return path;
+    }
+
+    /// @throws Refused if a program has changed the original meanwhile
+    private static long compare(Path from, Path copy) throws IOException {
+        long[] files = {0};
+        Files.walkFileTree(from, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes now) throws IOException {
+                Path copied = copy.resolve(from.relativize(file));
+                files[0]++;
+                if (!Files.exists(copied, LinkOption.NOFOLLOW_LINKS) || isOther(now, copied)) {
+                    throw new Refused(file + " changed while it was copied; nothing was published");
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return files[0];
+    }
+
+    private static boolean isOther(BasicFileAttributes now, Path copied) throws IOException {
+        BasicFileAttributes copy = Files.readAttributes(copied, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        return now.isRegularFile()
+                && (now.size() != copy.size() || !now.lastModifiedTime().equals(copy.lastModifiedTime()));
+    }
+
+    /// Lets the link lead to a release. A directory in its place becomes a release itself.
+    void publish(Path release) throws IOException {
+        Path next = directory().resolve(".next");
+        Files.deleteIfExists(next);
+        Files.createSymbolicLink(next, link.resolveSibling("").relativize(release));
+        if (isDirectory()) {
+            // It is older than the new release, whatever its time says.
+            Instant changed = Files.getLastModifiedTime(link).toInstant();
+            Instant published = time(release);
+            Instant until = published != null && changed.isAfter(published) ? published : changed;
+            Files.move(link, free(until.minusSeconds(1)));
+        }
+        Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// The release before the current one.
+    Path before() throws IOException {
+        Path current = current();
+        List<Path> all = all();
+        int at = current == null ? -1 : all.indexOf(current);
+        if (at < 1) {
+            throw new Refused("no release before the current one of " + link + " is in " + directory());
+        }
+        return all.get(at - 1);
+    }
+
+    private @Nullable Path current() throws IOException {
+        return Files.isSymbolicLink(link)
+                ? link.resolveSibling(Files.readSymbolicLink(link)).normalize()
+                : null;
+    }
+
+    private List<Path> all() throws IOException {
+        if (!Files.isDirectory(directory())) {
+            return List.of();
+        }
+        try (Stream<Path> releases = Files.list(directory())) {
+            return releases.filter(one -> Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /// Removes the oldest releases, but never the current one.
+    void keep(int count) throws IOException {
+        List<Path> all = new ArrayList<>(all());
+        all.remove(current());
+        for (Path old : all.subList(0, Math.max(0, all.size() - count + 1))) {
+            remove(old);
+        }
+    }
+
+    private static void remove(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try (Stream<Path> below = Files.walk(directory)) {
+            for (Path path : below.toList().reversed()) {
+                Files.delete(path);
+            }
+        }
+    }
+}

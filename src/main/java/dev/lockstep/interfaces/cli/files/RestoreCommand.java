@@ -1,0 +1,99 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.RewindRequest;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = "Restore an old revision of a file as its newest one; also of a deleted file. A deleted directory"
+                + " comes back with everything that was deleted in it.")
+public final class RestoreCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(
+            paramLabel = "PATH[@REV]",
+            arity = "1..*",
+            description =
+                    "Path in the folder; without REV, the revision before the current one, or the last one of a deleted"
+                            + " file.")
+    private List<String> paths = new ArrayList<>();
+
+    @Option(names = "--if-match", paramLabel = "REV", description = "Restore only if this is the current revision.")
+    private @Nullable String ifMatch;
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 30;
+
+    @Option(names = "--json", description = "Print the API's JSON, one line for each path.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            int status = ExitCode.OK;
+            for (String path : paths) {
+                status = Math.max(status, restore(client, volume.resolve(path, client)));
+            }
+            return status;
+        });
+    }
+
+    private int restore(ApiClient client, String path) throws IOException {
+        PathArgument asked = PathArgument.parse(path, client);
+        ApiClient.Answer response = client.restore(
+                "/v1/restore/" + asked.uri() + asked.query(false), ifMatch, Duration.ofSeconds(timeoutSeconds));
+        if (response.statusCode() != 200) {
+            boolean isPerhapsDirectory = (response.statusCode() == 404 || response.statusCode() == 409)
+                    && asked.revision().isEmpty()
+                    && ifMatch == null;
+            return isPerhapsDirectory
+                    ? directory(client, path, asked.uri(), response.refusal())
+                    : ApiOptions.refused(response.refusal());
+        }
+        Responses.Restoration answer = response.as(Responses.Restoration.class);
+        System.out.println(
+                isJson
+                        ? response.text()
+                        : answer.path() + "@" + answer.restored() + " is back as revision " + answer.revision());
+        return ExitCode.OK;
+    }
+
+    /// Restores everything that was in a deleted directory.
+    ///
+    /// @param refusal the response for a file
+    private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
+        RewindRequest request = new RewindRequest(client, uri, "deletion", "", false);
+        ApiClient.Answer planned = request.plan();
+        if (planned.statusCode() != 200 || RewindText.isEmpty(planned.as(Responses.Preview.class))) {
+            return ApiOptions.refused(refusal);
+        }
+        Responses.Preview plan = planned.as(Responses.Preview.class);
+        if (!isJson) {
+            System.out.println(new RewindText(path, null).of(plan));
+        }
+        return request.make(plan, path, isJson);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.RewindRequest;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.Consent;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rewind",
+        description = "Return a directory or the whole folder to an earlier moment, on all servers. Shows first what"
+                + " would change, and can be undone.")
+public final class RewindCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(
+            names = "--to",
+            paramLabel = "MOMENT",
+            description = "The moment: a log index, or a time such as 13:00, 2h or yesterday.")
+    private @Nullable String to;
+
+    @Option(names = "--since", paramLabel = "MOMENT", description = "The same, to be read with --node.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--node",
+            description = "Undo only what this node has changed since then, where no other node changed it later.")
+    private @Nullable String node;
+
+    @Option(names = "--keep-new", description = "Keep files that were created since then.")
+    private boolean isKeepingNew;
+
+    @Option(names = "--dry-run", description = "Only show what would change.")
+    private boolean isDry;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isAgreed;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String moment = to == null ? since : to;
+        if (moment == null || (to != null && since != null)) {
+            System.err.println("lockstep: say to which moment: --to 13:00, or a log index of `lockstep journal`");
+            return ExitCode.WRONG_USAGE;
+        }
+        if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
+            System.err.println("lockstep: nobody can be asked here: add --dry-run to see what would change, or --yes");
+            return ExitCode.WRONG_USAGE;
+        }
+        return api.run(client -> {
+            path = volume.resolve(path, client);
+            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+            RewindRequest request =
+                    new RewindRequest(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
+            client.requireKnown(node);
+            ApiClient.Answer answer = request.plan();
+            Responses.Preview plan = answer.as(Responses.Preview.class);
+            boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
+            if (!isJson || !isToDo) {
+                System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
+            }
+            if (isToDo && !isAgreed && !Consent.ask("Go on?")) {
+                return ExitCode.FAILED;
+            }
+            return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;
+        });
+    }
+}

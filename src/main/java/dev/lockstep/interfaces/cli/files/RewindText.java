@@ -1,0 +1,92 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.Moment;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Formats the plan of a rewind for people.
+///
+/// @param path as it was typed; empty for the folder itself
+/// @param node whose changes are undone; null for all
+record RewindText(String path, @Nullable String node) {
+    @SuppressWarnings("ImmutableEnumChecker") // The functions are accessors of a record.
+    private enum Section {
+        BACK(Responses.Preview::back, "comes back", "come back", ""),
+        OLDER(Responses.Preview::older, "gets older", "get older", ""),
+        MOVED(Responses.Preview::moved, "moves back", "move back", ""),
+        GONE(Responses.Preview::gone, "goes", "go", "created since; --keep-new keeps them"),
+        LOST(Responses.Preview::lost, "cannot", "cannot", "no server that answers has the old content"),
+        DISPUTED(Responses.Preview::disputed, "stays", "stay", "changed since by another node");
+
+        private final ToIntFunction<Responses.Preview> files;
+        private final String one;
+        private final String many;
+        private final String note;
+
+        Section(ToIntFunction<Responses.Preview> files, String one, String many, String note) {
+            this.files = files;
+            this.one = one;
+            this.many = many;
+            this.note = note;
+        }
+
+        private String key() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    static boolean isEmpty(Responses.Preview plan) {
+        return List.of(Section.BACK, Section.OLDER, Section.MOVED, Section.GONE).stream()
+                .allMatch(part ->
+                        part.files.applyAsInt(plan) == 0 && plan.directories().getOrDefault(part.key(), 0) == 0);
+    }
+
+    String of(Responses.Preview plan) {
+        String where = path.isEmpty() ? "The folder" : path;
+        String moment = plan.at() + moment(plan.last());
+        StringBuilder text = new StringBuilder(
+                isEmpty(plan)
+                        ? node == null
+                                ? where + " is as it was after " + moment
+                                : where + " has nothing left of what " + node + " has changed since " + moment
+                        : node == null
+                                ? where + " as it was after " + moment + ":"
+                                : where + " without the changes of " + node + " since " + moment + ":");
+        for (Section part : Section.values()) {
+            int files = part.files.applyAsInt(plan);
+            int directories = plan.directories().getOrDefault(part.key(), 0);
+            if (files + directories > 0) {
+                text.append('\n').append(line(plan, part, files, directories));
+            }
+        }
+        return text.toString();
+    }
+
+    private static String moment(Responses.@Nullable ChangeLine last) {
+        return last == null
+                ? ""
+                : " (" + Moment.shown(last.time()) + ", " + last.node() + " " + last.what() + " " + last.path() + ")";
+    }
+
+    private static String line(Responses.Preview plan, Section part, int files, int directories) {
+        int count = files > 0 ? files : directories;
+        String noun = files > 0 ? (count == 1 ? "file " : "files ") : count == 1 ? "directory " : "directories ";
+        List<String> some = plan.some().getOrDefault(part.key(), List.of());
+        String paths = String.join(", ", some) + (some.size() < count && !isWhole(some) ? ", ..." : "");
+        return String.format(
+                        "%6d %-18s  %s%s",
+                        count,
+                        noun + (count == 1 ? part.one : part.many),
+                        paths,
+                        part.note.isEmpty() ? "" : "  (" + part.note + ")")
+                .stripTrailing();
+    }
+
+    /// Whether the first paths are directories, which mean everything in them.
+    private static boolean isWhole(List<String> some) {
+        return some.size() < 3 && some.stream().allMatch(one -> one.endsWith("/"));
+    }
+}

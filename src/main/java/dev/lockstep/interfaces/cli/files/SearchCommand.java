@@ -1,0 +1,81 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.history.query.NameSearch;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.cli.text.Screen.Colour;
+import dev.lockstep.interfaces.cli.text.Table;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "search",
+        description =
+                "Find files and directories by parts of their paths, deleted ones too; the best first. Upper case and accents do not matter. The exit status is 5 if nothing is found.")
+public final class SearchCommand implements Callable<Integer> {
+    private static final int COUNT_MAX = 999;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(
+            paramLabel = "WORD",
+            arity = "1..*",
+            description = "The path has each of them, and the name at least one.")
+    private List<String> words = new ArrayList<>();
+
+    @Option(
+            names = "-n",
+            paramLabel = "COUNT",
+            description = "Number of results, up to " + COUNT_MAX + " (default: ${DEFAULT-VALUE}).")
+    private int count = 50;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        int limit = Math.clamp(count, 1, COUNT_MAX);
+        return api.run(client -> {
+            ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
+                    + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
+            List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
+            System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
+            if (found.isEmpty() || found.size() > limit) {
+                LogFormat.tell(
+                        found.isEmpty()
+                                ? "no name in the folder has this in it, not even of a deleted file"
+                                : "there are more: add a word, or raise -n");
+            }
+            return found.isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
+        });
+    }
+
+    private static String text(List<NameSearch.Found> found) {
+        Table table = new Table(1);
+        for (NameSearch.Found one : found) {
+            boolean isDirectory = one.type().equals("directory");
+            long millis = one.time();
+            table.add(
+                    millis == 0 ? "-" : Moment.local(Instant.ofEpochMilli(millis)),
+                    one.isDeleted()
+                            ? new Table.Cell("deleted", Colour.RED)
+                            : isDirectory ? "-" : Table.size(Objects.requireNonNullElse(one.size(), 0L)),
+                    new Table.Cell(one.path() + (isDirectory ? "/" : ""), isDirectory ? Colour.BLUE : Colour.NONE));
+        }
+        return table.toString();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.history.query.UsageReport;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Table;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "usage",
+        description = "Show the size of each entry of a directory and the size of its old versions, largest first.")
+public final class UsageCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Mixin
+    private VolumeOption volume = new VolumeOption();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(
+            names = "-n",
+            paramLabel = "COUNT",
+            description = "Number of entries (default and maximum: ${DEFAULT-VALUE}).")
+    private int count = 10_000;
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Option(
+            names = "--local",
+            description = "Use the catalog of this node, which needs no majority and may be out of date.")
+    private boolean isLocal;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            path = volume.resolve(path, client);
+            String uri = "/v1/usage/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + count
+                    + (isLocal ? "&consistency=local" : "");
+            String answer;
+            try (InputStream body = client.open(uri)) {
+                answer = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            } catch (ApiClient.Refused refused) {
+                return ApiOptions.unread(refused);
+            }
+            System.out.println((isJson ? answer : text(ApiClient.read(answer, UsageReport.class))).stripTrailing());
+            return ExitCode.OK;
+        });
+    }
+
+    private static String text(UsageReport report) {
+        Table table = new Table(0, 1, 2);
+        table.addHead("CURRENT", "OLD", "VERSIONS", "NAME");
+        report.entries()
+                .forEach(entry -> add(table, entry, entry.name() + (entry.type().equals("directory") ? "/" : "")));
+        boolean isDirectory = report.total().type().equals("directory");
+        add(
+                table,
+                report.total(),
+                !isDirectory ? report.path() : report.isWhole() ? "total" : "total, with smaller entries");
+        return table.toString();
+    }
+
+    private static void add(Table table, UsageReport.EntryUsage usage, String name) {
+        table.add(
+                Table.size(usage.bytes()),
+                Table.size(usage.historyBytes()),
+                usage.versions(),
+                name + (usage.isDeleted() ? "  (deleted)" : ""));
+    }
+}

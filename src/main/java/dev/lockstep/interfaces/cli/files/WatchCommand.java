@@ -1,0 +1,93 @@
+package dev.lockstep.interfaces.cli.files;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ChangeStream;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.hooks.Hook;
+import dev.lockstep.interfaces.cli.hooks.HookRunner;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Screen;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "watch",
+        description = "Print every change once, as soon as it is in this server's folder, until stopped.")
+public final class WatchCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
+    private String path = "";
+
+    @Option(
+            names = "--since",
+            paramLabel = "MOMENT",
+            description = "Start after a log index, or at a time such as 13:00, 2h or yesterday (default: now).")
+    private @Nullable String since;
+
+    @Option(names = "--agreed", description = "Print changes as soon as they are committed.")
+    private boolean isAgreed;
+
+    @Option(names = "--json", description = "Print one JSON object for each change.")
+    private boolean isJson;
+
+    @Option(
+            names = "--run",
+            paramLabel = "COMMAND",
+            description = "Run a command after changes instead of printing them, like a hook of `lockstep hooks`.")
+    private @Nullable String command;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+            String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
+            if (command != null) {
+                Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
+                new HookRunner(hook, uri, null, api.connection()).run(begin, () -> {});
+            }
+            follow(new ChangeStream(api.connection(), uri, List.of(), isAgreed, begin));
+            return ExitCode.OK;
+        });
+    }
+
+    /// Returns when the reader of the output has gone.
+    private void follow(ChangeStream stream) throws IOException, InterruptedException {
+        while (!System.out.checkError()) {
+            for (ChangeStream.Received change : stream.next(Integer.MAX_VALUE).changes()) {
+                System.out.println(isJson ? change.json().toString() : text(change.line()));
+            }
+            System.out.flush();
+        }
+    }
+
+    static String text(Responses.ChangeLine change) {
+        String kind = change.what();
+        return String.format(
+                "%s  %-8s  %s  %s  %s%s",
+                change.index(),
+                Moment.shown(change.time()),
+                change.node(),
+                Screen.OUT.paint(Screen.Colour.ofChange(kind), String.format("%-10s", kind)),
+                paths(change),
+                change.placed() == null || change.placed() ? "" : "  (not yet in this folder)");
+    }
+
+    static String paths(Responses.ChangeLine change) {
+        if (change.what().equals("erased")) {
+            return "old versions" + (change.who() == null ? "" : ", ordered by " + change.who());
+        }
+        String slash = change.type().equals("directory") ? "/" : "";
+        String from = change.from() == null ? "" : change.from() + slash + " -> ";
+        return from + change.path() + slash;
+    }
+}

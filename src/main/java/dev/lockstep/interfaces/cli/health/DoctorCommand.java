@@ -1,0 +1,169 @@
+package dev.lockstep.interfaces.cli.health;
+
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.config.NodeOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Table;
+import dev.lockstep.interfaces.node.checks.IgnoreCheck;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.StateUse;
+import dev.lockstep.interfaces.overview.ClusterView;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "doctor",
+        description =
+                "Check this server's nodes, their folders and the machine, and print every problem with its remedy."
+                        + " With --folder: check only that directory, also before it is replicated.")
+public final class DoctorCommand implements Callable<Integer> {
+    private static final Duration LINES_TIMEOUT = Duration.ofMinutes(3);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--check",
+            description =
+                    "If there is no problem here, end with status 8 or 9 if somebody has to act elsewhere, later or"
+                            + " now.")
+    private boolean isCheck;
+
+    private int ofCluster = ExitCode.OK;
+
+    @Option(names = "--json", description = "Print the findings as JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Path folder = api.folder();
+        Findings findings = new Findings("sudo lockstep doctor" + (folder == null ? "" : " --folder " + folder));
+        if (folder == null) {
+            List<ApiOptions> all = api.ofAllFolders();
+            for (ApiOptions one : all) {
+                if (all.size() > 1) {
+                    findings.begin(Folders.name(one.configuration()));
+                }
+                checkNode(one, findings);
+            }
+        } else {
+            FolderCheck.run(folder.toAbsolutePath(), findings);
+        }
+        System.out.print(isJson ? findings.json() : findings.toString());
+        if (findings.hasProblems()) {
+            return ExitCode.FAILED;
+        }
+        return isCheck ? ofCluster : ExitCode.OK;
+    }
+
+    private void checkNode(ApiOptions node, Findings findings) throws InterruptedException {
+        try {
+            ApiClient client = node.connect();
+            NodeStatus status = client.status();
+            findings.good(status.node() + " runs and answers at " + client.address());
+            StatusCheck.run(status, findings);
+            for (StateUse part : ifOffered(client.get("/v1/room"), Responses.StateParts.class)
+                    .parts()) {
+                if (part.bytes() > 0) {
+                    findings.good(Table.size(part.bytes()) + " in " + part.part() + "/: " + part.bound());
+                }
+            }
+            ClusterView cluster = client.cluster();
+            checkCluster(cluster, findings);
+            for (PlaceOffers.Offer offer : new PlaceOffers(client, cluster).all()) {
+                findings.warning(offer.fact() + ", and not here", "if this server needs it: " + offer.command());
+            }
+            ApiClient.Answer trials = client.post("/v1/lines", new RequestBodies.Empty(), LINES_TIMEOUT);
+            LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
+            for (String problem : ifOffered(client.get("/v1/ignored"), IgnoreCheck.Ruling.class)
+                    .allProblems()) {
+                findings.warning(problem, "see docs/ignore.md");
+            }
+            checkSecret(node.configuration(), Path.of(status.folder()), findings);
+            FolderCheck.run(Path.of(status.folder()), findings);
+        } catch (ApiClient.Unreachable silent) {
+            findings.problem(silent.fact(), silent.wayOut());
+            checkConfiguration(node.configuration(), findings);
+        } catch (ApiClient.Refused refused) {
+            String fact = "the node does not say how it is: " + refused.getMessage();
+            if (refused.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                findings.unseen(fact);
+            } else {
+                findings.problem(fact, "see its log and the load of this machine, then run this command again");
+            }
+        } catch (IOException | IllegalArgumentException wrong) {
+            findings.problem(String.valueOf(wrong.getMessage()), "then run this command again");
+        }
+    }
+
+    /// Has no values if the resource is for administrators only, or the node is an older build that lacks it.
+    private static <T extends Record> T ifOffered(ApiClient.Answer answer, Class<T> type) throws IOException {
+        boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
+                && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
+        return isOffered ? answer.as(type) : ApiClient.read("", type);
+    }
+
+    private void checkCluster(ClusterView cluster, Findings findings) {
+        ofCluster = ExitCode.worse(ofCluster, ExitCode.of(cluster));
+        for (ClusterView.Row other : cluster.nodes()) {
+            if (!other.answers()) {
+                findings.warning(other.node() + ": " + other.why(), "lockstep status says what to do");
+            }
+        }
+    }
+
+    private NodeConfig configured(Path path) throws InvalidConfiguration {
+        return (path.equals(api.first()) ? NodeOptions.of(path) : NodeOptions.further(path)).configured(null);
+    }
+
+    private void checkSecret(Path configuration, Path folder, Findings findings) {
+        try {
+            NodeConfig config = configured(configuration);
+            if (config.folder().equals(folder)) {
+                config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
+            }
+        } catch (InvalidConfiguration unknown) {
+            // The node runs without that file, as in the demo, or this user may not read it.
+        }
+    }
+
+    /// Finds the reason why the node is not running.
+    private void checkConfiguration(Path path, Findings findings) {
+        if (Files.notExists(path)) {
+            findings.problem("there is no configuration " + path, "make one: lockstep init, or lockstep join");
+            return;
+        }
+        if (!Files.isReadable(path)) {
+            findings.unseen("user " + System.getProperty("user.name") + " may not read the configuration " + path);
+            return;
+        }
+        try {
+            NodeConfig config = configured(path);
+            findings.good("the configuration " + path + " can be read");
+            config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
+            FolderCheck.run(config.folder(), findings);
+            if (Files.exists(config.state()) && !Files.isReadable(config.state())) {
+                findings.unseen("user " + System.getProperty("user.name") + " may not look into " + config.state());
+            } else {
+                config.check(Machine.real());
+            }
+        } catch (InvalidConfiguration wrong) {
+            findings.problem(String.valueOf(wrong.getMessage()), "correct " + path);
+        }
+    }
+}

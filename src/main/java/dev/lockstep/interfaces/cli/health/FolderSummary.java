@@ -1,0 +1,39 @@
+package dev.lockstep.interfaces.cli.health;
+
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.config.FolderSwitch;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.overview.ClusterView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+
+/// The state of one folder of this server, in one line.
+///
+/// @param state `running`, `stopped`, or `down` if its node should run and does not say that it does
+/// @param code  the exit status of `status --check` for this folder alone
+public record FolderSummary(Path folder, String state, int code, String text) {
+    /// Asks the node that a file configures.
+    public static FolderSummary of(Path config) {
+        Path folder = Folders.name(config);
+        try {
+            ClusterView cluster = ApiClient.connect(null, null, config).cluster();
+            return new FolderSummary(folder, "running", ExitCode.of(cluster), text(cluster));
+        } catch (ApiClient.Unreachable silent) {
+            String state = new FolderSwitch(config).isOff() ? "stopped" : "down";
+            return new FolderSummary(folder, state, ExitCode.UNREACHABLE, "Not replicated: " + silent.getMessage());
+        } catch (IOException | IllegalArgumentException unknown) {
+            return new FolderSummary(folder, "down", ExitCode.FAILED, "No status: " + unknown.getMessage());
+        }
+    }
+
+    /// A failing hook is shown at its server alone, not in the verdict.
+    private static String text(ClusterView cluster) {
+        return cluster.verdict().title()
+                + cluster.nodes().stream()
+                        .filter(node -> node.tone().equals("later"))
+                        .map(node -> " " + node.node() + ": " + node.why() + ".")
+                        .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,124 @@
+package dev.lockstep.interfaces.cli.health;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.overview.ClusterView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "status",
+        description =
+                "Show the state of the cluster and its nodes, and what to do about problems. With a path, show on which servers it is, and why it is not on the others.")
+public final class StatusCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder.")
+    private @Nullable String path;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--json", description = "Print the API's JSON of one node.")
+    private boolean isJson;
+
+    @Option(names = "--wide", description = "Also show each node's lag, waiting changes, entries and address.")
+    private boolean isWide;
+
+    @Option(
+            names = "--check",
+            description =
+                    "End with status 8 or 9 if somebody has to act for any folder, later or now, such as when a server is down.")
+    private boolean isCheck;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String asked = path;
+        if (asked != null && (isCheck || isWide)) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--check and --wide are about the whole cluster: leave out the path");
+        }
+        if (asked != null) {
+            return api.run(client -> printPath(client, asked));
+        }
+        int code = isJson ? api.run(this::printJson) : api.runOnAll(this::printText);
+        boolean isJudged = isCheck && !api.isOneNamed();
+        for (Path other : isJson && !isJudged ? List.<Path>of() : api.otherFolders()) {
+            FolderSummary summary = FolderSummary.of(other);
+            if (!isJson) {
+                System.out.println("Another folder of this server: lockstep status --folder " + summary.folder());
+                System.out.println("  " + summary.text());
+            } else if (summary.code() != ExitCode.OK) {
+                System.err.println("lockstep: " + summary.folder() + ": " + summary.text());
+            }
+            code = isJudged ? ExitCode.worse(code, summary.code()) : code;
+        }
+        return code;
+    }
+
+    private int printPath(ApiClient client, String asked) throws IOException {
+        ApiClient.Answer response = client.get("/v1/state/" + PathArgument.uri(asked, client));
+        if (isJson) {
+            System.out.println(response.text());
+        } else {
+            response.as(Responses.OnServers.class).servers().forEach(server -> System.out.println(server.line()));
+        }
+        return ExitCode.OK;
+    }
+
+    private int printJson(ApiClient client) throws IOException {
+        // First, because the node then asks the members for their builds.
+        ApiClient.Answer cluster = client.get("/v1/cluster");
+        ApiClient.Answer response = client.get("/v1/status");
+        try {
+            System.out.println(response.text());
+        } catch (ApiClient.Refused refused) {
+            System.out.println(refused.body());
+            return ExitCode.FAILED;
+        }
+        return isCheck ? ExitCode.of(cluster.as(ClusterView.class)) : ExitCode.OK;
+    }
+
+    private int printText(List<ApiClient> clients) throws IOException {
+        ClusterView cluster = null;
+        Map<String, NodeStatus> statuses = new TreeMap<>();
+        List<String> failures = new ArrayList<>();
+        for (ApiClient client : clients) {
+            try {
+                NodeStatus status = client.status();
+                statuses.put(status.node(), status);
+                cluster = cluster == null ? client.cluster() : cluster;
+            } catch (ApiClient.Refused refused) {
+                failures.add(client.address() + ": " + refused.getMessage());
+            }
+        }
+        if (cluster != null) {
+            System.out.print(isWide ? StatusText.wide(cluster, statuses) : StatusText.of(cluster, statuses));
+        }
+        failures.forEach(line -> System.err.println("lockstep: " + line));
+        if (cluster == null || !failures.isEmpty()) {
+            return ExitCode.FAILED;
+        }
+        return isCheck ? ExitCode.of(cluster) : ExitCode.OK;
+    }
+}

@@ -1,0 +1,127 @@
+package dev.lockstep.interfaces.cli.hooks;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+
+/// Runs a hook's command once, in its own process group, which is stopped at the timeout.
+final class HookCommand {
+    private static final int LINE_LENGTH_MAX = 200;
+    private static final int LINES_MAX = 5;
+    private static final long STOP_SECONDS = 8;
+
+    /// The end of the command's output, shown if it fails. The reason is in the first line of some programs and in the
+    /// last one of others.
+    private final Deque<String> lastLines = new ConcurrentLinkedDeque<>();
+
+    /// @param isDone whether the exit status was 0
+    /// @param text   result for messages; after a failure with the last lines of the output
+    record Ending(boolean isDone, String text) {}
+
+    /// @param changes empty if the individual changes are unknown
+    Ending run(Hook hook, Path folder, String index, List<JsonNode> changes, boolean isAll)
+            throws IOException, InterruptedException {
+        Path lines = Files.createTempFile("lockstep-" + hook.name(), ".json");
+        try {
+            Files.write(lines, changes.stream().map(JsonNode::toString).toList());
+            return run(hook, folder, index, lines, isAll);
+        } finally {
+            Files.deleteIfExists(lines);
+        }
+    }
+
+    private Ending run(Hook hook, Path folder, String index, Path lines, boolean isAll)
+            throws IOException, InterruptedException {
+        long begunNanos = System.nanoTime();
+        ProcessBuilder builder = new ProcessBuilder("setsid", "sh", "-c", hook.run())
+                .directory(folder.toFile())
+                .redirectErrorStream(true);
+        builder.environment().put("LOCKSTEP_INDEX", index);
+        builder.environment().put("LOCKSTEP_FOLDER", folder.toString());
+        builder.environment().put("LOCKSTEP_CHANGES", lines.toString());
+        if (isAll) {
+            builder.environment().put("LOCKSTEP_ALL", "1");
+        }
+        Process process = builder.start();
+        process.getOutputStream().close();
+        // Processes that the command leaves running may keep its output open.
+        Thread reader = Thread.ofVirtual().start(() -> pass(hook, process));
+        Thread stop = new Thread(() -> stop(process));
+        Runtime.getRuntime().addShutdownHook(stop);
+        boolean isEnded = false;
+        try {
+            isEnded = process.waitFor(hook.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        } finally {
+            if (!isEnded) {
+                signal("KILL", process);
+            }
+            release(stop);
+        }
+        if (!isEnded) {
+            return new Ending(false, "ended after " + hook.timeout().toSeconds() + " s");
+        }
+        reader.join(Duration.ofMillis(200));
+        Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
+        int status = process.exitValue();
+        return status == 0
+                ? new Ending(true, String.format(Locale.ROOT, "done in %.1f s", took.toMillis() / 1000.0))
+                : new Ending(
+                        false,
+                        "failed: " + (lastLines.isEmpty() ? "exit status " + status : String.join("\n", lastLines)));
+    }
+
+    private static void signal(String name, Process process) throws IOException, InterruptedException {
+        new ProcessBuilder("kill", "-" + name, "--", "-" + process.pid())
+                .start()
+                .waitFor();
+    }
+
+    /// Ends a running command together with this program. The service manager ends only the program, so that services
+    /// which earlier commands have started run on.
+    private static void stop(Process process) {
+        try {
+            signal("TERM", process);
+            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                signal("KILL", process);
+            }
+        } catch (IOException | InterruptedException left) {
+            // Nothing else can be done here.
+        }
+    }
+
+    private static void release(Thread stop) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(stop);
+        } catch (IllegalStateException stopping) {
+            // It is running.
+        }
+    }
+
+    private void pass(Hook hook, Process process) {
+        try (BufferedReader output =
+                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                System.out.println(hook.name() + ": " + line);
+                if (!line.isBlank()) {
+                    String text = line.strip();
+                    lastLines.add(text.substring(0, Math.min(LINE_LENGTH_MAX, text.length())));
+                    if (lastLines.size() > LINES_MAX) {
+                        lastLines.remove();
+                    }
+                }
+            }
+        } catch (IOException ended) {
+            // The output has ended.
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package dev.lockstep.interfaces.cli.hooks;
+
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ChangeStream;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// Runs one hook until interrupted: at least once after every matching change. Has its own thread.
+///
+/// It is a client of the API, and long-polls `Changes`, which reports a change once it is in this node's folder, or
+/// after 10 s. Changes are debounced (200 ms of quiet, at most 5 s) and share one run of [HookCommand]. The log index
+/// is saved in [HookState] only after a success, so a restart misses nothing; a failure is retried with backoff from
+/// 1 s to 5 minutes. Beyond 100,000 changes, or if the journal has lost them, the command gets no list. A hook that
+/// starts itself more than 10 times a minute pauses for 5 minutes.
+public final class HookRunner {
+    private static final long QUIET_MILLIS = 200;
+
+    private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+    private static final int RETRY_SECONDS_MAX = 300;
+    private static final int PLACING_SECONDS_MAX = 20;
+    /// Maximum number of runs a minute that the hook's own changes may cause.
+    private static final int OWN_RUNS_MAX = 10;
+
+    private static final Duration PAUSE = Duration.ofMinutes(5);
+    /// Maximum number of changes passed to one run. With more, the command has to process everything.
+    private static final int CHANGES_MAX = 100_000;
+    /// Maximum lag of the saved log index while no change matches.
+    private static final long SAVE_EVERY_INDEXES = 1_000;
+
+    private final Hook hook;
+    private final @Nullable Path stateFile;
+    private final ApiClient.Connection connection;
+    private final String path;
+    private final Deque<Instant> ownRuns = new ArrayDeque<>();
+    private final List<ChangeStream.Received> changes = new ArrayList<>();
+    /// Whether the next run gets no list: also at a start, if the last run failed or the hook asks for it.
+    private boolean isAll;
+
+    private Instant lastEnded = Instant.EPOCH;
+    private volatile HookState state = new HookState("0", null, null, null);
+
+    /// @param path      only changes below it count, in the API's form
+    /// @param stateFile null to save no state
+    public HookRunner(Hook hook, String path, @Nullable Path stateFile, ApiClient.Connection connection) {
+        this.hook = hook;
+        this.path = path;
+        this.stateFile = stateFile;
+        this.connection = connection;
+    }
+
+    Hook hook() {
+        return hook;
+    }
+
+    HookState state() {
+        return state;
+    }
+
+    /// @param since log index or time to start from without a saved state; null for now
+    /// @param begun called once it is certain that the hook runs for every later change
+    public void run(@Nullable String since, Runnable begun) throws IOException, InterruptedException {
+        HookState before = stateFile == null ? null : HookState.read(stateFile);
+        if (before == null) {
+            String now = since == null ? now() : since;
+            isAll = hook.isAtStart();
+            before = new HookState(now, null, null, null);
+            if (since == null && !isAll) {
+                save(before);
+            }
+        } else {
+            // The saved state does not contain the changes of the failed run.
+            isAll = before.failed() != null;
+        }
+        state = before;
+        begun.run();
+        ChangeStream stream = stream(before.index());
+        int failures = 0;
+        while (true) {
+            int wait = failures == 0 ? Integer.MAX_VALUE : Math.min(1 << Math.min(failures - 1, 9), RETRY_SECONDS_MAX);
+            try {
+                String index = isAll && failures == 0 ? state.index() : gather(stream, wait);
+                if (changes.isEmpty() && !isAll) {
+                    passed(index);
+                    continue;
+                }
+                failures = runOnce(index) ? 0 : failures + 1;
+            } catch (ApiClient.Refused refused) {
+                if (refused.statusCode() != HttpURLConnection.HTTP_GONE) {
+                    throw refused;
+                }
+                // The individual changes are no longer available.
+                isAll = true;
+                failures = 0;
+                changes.clear();
+                state = state.at(now());
+                stream = stream(state.index());
+            }
+        }
+    }
+
+    private ChangeStream stream(String since) {
+        return new ChangeStream(connection, path, hook.paths(), false, since);
+    }
+
+    /// The current log index. The folder has all changes up to it, except for files that a program keeps open.
+    private String now() throws IOException, InterruptedException {
+        String index = Long.toString(connection
+                .patiently("/v1/changes")
+                .as(Responses.KnownRange.class)
+                .index());
+        // It does not matter whether the time runs out.
+        var _ = connection.patiently("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
+        return index;
+    }
+
+    /// Waits for the first change, then until a pause follows.
+    ///
+    /// @param seconds time limit for the first change
+    private String gather(ChangeStream stream, int seconds) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        ChangeStream.Page page = stream.next(seconds);
+        while (page.changes().isEmpty() && System.nanoTime() - deadline < 0 && seconds != Integer.MAX_VALUE) {
+            page = stream.next(
+                    (int) Duration.ofNanos(deadline - System.nanoTime()).toSeconds() + 1);
+        }
+        long begunNanos = System.nanoTime();
+        while (!page.changes().isEmpty()) {
+            add(page.changes());
+            if (System.nanoTime() - begunNanos > GATHERING_NANOS_MAX) {
+                break;
+            }
+            Thread.sleep(QUIET_MILLIS);
+            page = stream.next(0);
+        }
+        return page.index();
+    }
+
+    private void add(List<ChangeStream.Received> more) {
+        if (changes.size() + more.size() > CHANGES_MAX) {
+            isAll = true;
+            changes.clear();
+        }
+        if (!isAll) {
+            changes.addAll(more);
+        }
+    }
+
+    private void passed(String index) throws IOException {
+        if (Long.parseLong(index) - Long.parseLong(state.index()) >= SAVE_EVERY_INDEXES) {
+            save(state.at(index));
+        }
+    }
+
+    private boolean runOnce(String index) throws IOException, InterruptedException {
+        NodeStatus status = connection.patiently("/v1/status").as(NodeStatus.class);
+        pauseIfOwn(status.node());
+        Instant begun = Instant.now();
+        HookCommand.Ending result = result(Path.of(status.folder()), index);
+        lastEnded = Instant.now();
+        // The other lines of its output are in the log already.
+        System.out.println(
+                hook.name() + ": " + result.text().lines().findFirst().orElse(""));
+        HookState.Ran ran = new HookState.Ran(index, begun);
+        if (result.isDone()) {
+            changes.clear();
+            isAll = false;
+            save(new HookState(index, ran, result.text(), null));
+        } else {
+            Instant failed = state.failed() == null ? begun : Objects.requireNonNull(state.failed());
+            save(new HookState(state.index(), ran, result.text(), failed));
+        }
+        return result.isDone();
+    }
+
+    private HookCommand.Ending result(Path folder, String index) throws InterruptedException {
+        try {
+            List<JsonNode> lines =
+                    changes.stream().map(ChangeStream.Received::json).toList();
+            return new HookCommand().run(hook, folder, index, lines, isAll);
+        } catch (IOException impossible) {
+            return new HookCommand.Ending(false, "failed: " + impossible.getMessage());
+        }
+    }
+
+    /// Slows down a hook whose own changes start it again, which would otherwise never end.
+    private void pauseIfOwn(String node) throws IOException, InterruptedException {
+        HookState.Ran last = state.ran();
+        boolean isOwn = last != null
+                && !changes.isEmpty()
+                && changes.stream()
+                        .map(ChangeStream.Received::line)
+                        .allMatch(change -> change.node().equals(node) && isWithin(change.time(), last.time()));
+        Instant minuteAgo = Instant.now().minusSeconds(60);
+        ownRuns.removeIf(run -> run.isBefore(minuteAgo));
+        if (!isOwn) {
+            ownRuns.clear();
+            return;
+        }
+        ownRuns.add(Instant.now());
+        if (ownRuns.size() > OWN_RUNS_MAX) {
+            String text = "paused for 5 minutes: it seems to change files that it waits for";
+            System.out.println(hook.name() + ": " + text);
+            save(new HookState(state.index(), last, text, Instant.now()));
+            Thread.sleep(PAUSE);
+            ownRuns.clear();
+        }
+    }
+
+    /// Whether the time is within the last run or the second after it.
+    private boolean isWithin(@Nullable String time, Instant begun) {
+        return time != null
+                && Instant.parse(time).isAfter(begun)
+                && Instant.parse(time).isBefore(lastEnded.plusSeconds(1));
+    }
+
+    private void save(HookState next) throws IOException {
+        state = next;
+        if (stateFile != null) {
+            next.write(stateFile);
+        }
+    }
+}

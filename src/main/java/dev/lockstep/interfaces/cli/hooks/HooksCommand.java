@@ -1,0 +1,238 @@
+package dev.lockstep.interfaces.cli.hooks;
+
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.Places;
+import dev.lockstep.disk.state.ServiceNotifier;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+
+@Command(
+        name = "hooks",
+        description = "Show the commands that this server runs after changes, and their last results. They are set in"
+                + " /etc/lockstep/hooks.toml; the service lockstep-hooks runs them.")
+public final class HooksCommand implements Callable<Integer> {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT);
+    private static final String ROW = "%-20s %-10s %-15s %s%n";
+    private static final String BEFORE_RESULT = " ".repeat(48);
+    private static final long REPORT_SECONDS = 10;
+    private static final Duration REPORT_MAX = Duration.ofSeconds(5);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Parameters(paramLabel = "run", arity = "0..1", description = "Run the hooks until this command is stopped.")
+    private @Nullable String action;
+
+    @Option(names = "--file", description = "File with the hooks (default: /etc/lockstep/hooks.toml).")
+    private Path file = Hook.FILE;
+
+    @Option(names = "--state", description = "Directory for the hooks' progress (default: /var/lib/lockstep-hooks).")
+    private Path state = Path.of("/var/lib/lockstep-hooks");
+
+    @Option(names = "--json", description = "Print one JSON object for each hook.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (action != null && !action.equals("run")) {
+            System.err.println(
+                    "lockstep: not understood: " + action + "; write `lockstep hooks` or `lockstep hooks run`");
+            return ExitCode.WRONG_USAGE;
+        }
+        try {
+            List<Hook> hooks = Hook.read(file, mounted(), line -> System.err.println("lockstep: warning: " + line));
+            Map<ApiClient.Connection, List<Hook>> byNode = byNode(hooks);
+            return action == null ? show(hooks) : run(byNode);
+        } catch (InvalidConfiguration wrong) {
+            System.err.println("lockstep: " + wrong.getMessage());
+            return ExitCode.NEEDS_SOMEBODY;
+        } catch (IOException failed) {
+            System.err.println("lockstep: " + failed.getMessage());
+            return ExitCode.FAILED;
+        }
+    }
+
+    /// The folders and places of this server, each with its path in the folder.
+    private Map<Path, String> mounted() {
+        Map<Path, String> mounted = new LinkedHashMap<>();
+        Folders.all(api.first()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
+        for (Places.Mount place : Places.ofMachine().all()) {
+            mounted.put(place.directory(), "/" + place.point().getFileName());
+        }
+        // Such a place has the same path in the folder.
+        mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
+        return mounted;
+    }
+
+    /// Groups the hooks by the node of their folder. One whose folder this server lacks is left out with a warning, so
+    /// that removing a folder does not end the hooks of the others.
+    private Map<ApiClient.Connection, List<Hook>> byNode(List<Hook> hooks) throws IOException {
+        Map<Path, ApiClient.Connection> nodes = new HashMap<>();
+        Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
+        if (!api.isFirstMissed()) {
+            nodes.put(api.configuration(), api.connection());
+            // It gets reports also without hooks, so that it forgets those that failed before.
+            byNode.put(nodes.get(api.configuration()), new ArrayList<>());
+        }
+        for (Hook hook : hooks) {
+            Optional<Path> config = hook.folder() == null
+                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstMissed())
+                    : Folders.of(hook.folder(), api.first());
+            if (config.isEmpty()) {
+                System.err.println("lockstep: warning: " + file + ", [" + hook.name() + "] does not run: "
+                        + (hook.folder() == null
+                                ? "the first folder was removed"
+                                : hook.folder() + " is no folder of this server")
+                        + "; name one of `lockstep folders`: folder = \"DIR\"");
+                continue;
+            }
+            ApiClient.Connection node =
+                    nodes.computeIfAbsent(config.get(), one -> () -> ApiClient.connect(null, null, one));
+            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(hook);
+        }
+        return byNode;
+    }
+
+    private int show(List<Hook> hooks) throws IOException {
+        if (!isJson) {
+            System.out.printf(ROW, "HOOK", "CHANGE", "LAST RUN", "RESULT");
+        }
+        for (Hook hook : hooks) {
+            HookState known = HookState.read(state.resolve(hook.name()));
+            HookState.Ran ran = known == null ? null : known.ran();
+            if (isJson) {
+                System.out.println(JsonMapper.shared()
+                        .createObjectNode()
+                        .put("hook", hook.name())
+                        .put("folder", Objects.toString(hook.folder(), null))
+                        .put("index", ran == null ? null : String.valueOf(ran.index()))
+                        .put("time", ran == null ? null : ran.time().toString())
+                        .put("result", known == null ? null : known.result()));
+                continue;
+            }
+            System.out.printf(
+                    ROW,
+                    hook.name(),
+                    ran == null ? "-" : ran.index(),
+                    ran == null ? "-" : TIME.format(ran.time().atZone(ZoneId.systemDefault())),
+                    known == null || known.result() == null
+                            ? "-"
+                            : known.result().replace("\n", "\n" + BEFORE_RESULT));
+        }
+        return ExitCode.OK;
+    }
+
+    /// Notifies the service manager once no later change can be missed.
+    private int run(Map<ApiClient.Connection, List<Hook>> byNode)
+            throws IOException, InvalidConfiguration, InterruptedException {
+        if (Folders.containing(file, api.first()).isPresent()) {
+            throw replicated();
+        }
+        List<Hook> hooks = byNode.values().stream().flatMap(List::stream).toList();
+        Files.createDirectories(state);
+        ServiceNotifier manager = ServiceNotifier.fromEnvironment();
+        if (hooks.stream().allMatch(hook -> Files.exists(state.resolve(hook.name())))) {
+            // All of them continue from their saved log index, so the service need not wait for the node.
+            manager.send("READY=1");
+        }
+        AtomicInteger waiting = new AtomicInteger(hooks.size());
+        Runnable begun = () -> {
+            if (waiting.decrementAndGet() == 0) {
+                manager.send("READY=1");
+            }
+        };
+        BlockingQueue<Exception> failures = new LinkedBlockingQueue<>();
+        byNode.forEach((node, own) -> inBackground("hooks", failures, () -> {
+            requireNotReplicated(node);
+            List<HookRunner> runners = own.stream()
+                    .map(hook -> new HookRunner(hook, "", state.resolve(hook.name()), node))
+                    .toList();
+            runners.forEach(
+                    runner -> inBackground("hook " + runner.hook().name(), failures, () -> runner.run(null, begun)));
+            while (true) {
+                report(node, runners);
+                TimeUnit.SECONDS.sleep(REPORT_SECONDS);
+            }
+        }));
+        System.out.println(hooks.size() + " hooks from " + file);
+        Exception failure = failures.take();
+        System.err.println("lockstep: " + failure.getMessage());
+        return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_SOMEBODY : ExitCode.FAILED;
+    }
+
+    @FunctionalInterface
+    private interface Endless {
+        void run() throws IOException, InvalidConfiguration, InterruptedException;
+    }
+
+    /// Each folder has its own threads, so that a node that is down or busy delays only its own hooks.
+    private static void inBackground(String name, Queue<Exception> failures, Endless work) {
+        Thread.ofVirtual().name(name).start(() -> {
+            try {
+                work.run();
+            } catch (InvalidConfiguration wrong) {
+                failures.add(wrong);
+            } catch (IOException | RuntimeException failed) {
+                failures.add(new IOException(name + ": " + failed.getMessage(), failed));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /// Refuses a file in the folder: users who can write to the folder must not be able to run commands by it.
+    private void requireNotReplicated(ApiClient.Connection node)
+            throws IOException, InvalidConfiguration, InterruptedException {
+        Path folder = Path.of(node.patiently("/v1/status").as(NodeStatus.class).folder());
+        if (file.toRealPath().startsWith(folder.toRealPath())) {
+            throw replicated();
+        }
+    }
+
+    private InvalidConfiguration replicated() {
+        return new InvalidConfiguration(file + " is in the folder, and so on every server: move it elsewhere");
+    }
+
+    /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.
+    private static void report(ApiClient.Connection node, List<HookRunner> runners) throws InterruptedException {
+        List<String> failing = runners.stream()
+                .filter(runner -> runner.state().failed() != null)
+                .map(runner -> runner.hook().name())
+                .toList();
+        try {
+            node.open().post("/v1/hooks", new RequestBodies.HookReport(failing), REPORT_MAX);
+        } catch (IOException silent) {
+            // Ignored: the next report follows soon.
+        }
+    }
+}

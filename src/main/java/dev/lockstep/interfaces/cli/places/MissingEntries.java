@@ -1,0 +1,84 @@
+package dev.lockstep.interfaces.cli.places;
+
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Finds the cluster's entries below a directory that this server lacks. The node would propose their deletion once it
+/// has accepted another disk there.
+///
+/// @param waiting     paths that the node has yet to place: it fetches these, and does not delete them. Its status
+///     lists at most 100, so further ones count as missing
+/// @param placedIndex every commit up to this log index has been placed
+record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
+    private static final int PAGE = 1_000;
+
+    MissingEntries {
+        waiting = Set.copyOf(waiting);
+    }
+
+    /// @param directory in the folder, as the API writes paths
+    /// @param copies    directories of this server that together will be its content
+    /// @return paths of files, symlinks and empty directories
+    List<String> below(String directory, List<Path> copies) throws IOException {
+        List<String> missing = new ArrayList<>();
+        List<Listing.ListedEntry> entries = list(directory);
+        for (Listing.ListedEntry entry : entries) {
+            String name = entry.name();
+            String path = directory + "/" + name;
+            List<Path> here = copies.stream()
+                    .filter(copy -> Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS))
+                    .map(copy -> child(copy, name))
+                    .filter(copy -> Files.exists(copy, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
+            List<String> inside = entry.type().equals("directory") ? below(path, here) : List.of();
+            missing.addAll(inside);
+            if (here.isEmpty() && inside.isEmpty() && !isWaiting(path, entry)) {
+                missing.add(path);
+            }
+        }
+        return missing;
+    }
+
+    /// The node lists a new directory, but not the entries that wait for it.
+    private boolean isWaiting(String path, Listing.ListedEntry entry) {
+        return waiting.contains(path)
+                || (Revision.parse(entry.revision()).logIndex() > placedIndex
+                        && waiting.stream().anyMatch(above -> path.startsWith(above + "/")));
+    }
+
+    /// A URI is the only way to a path whose name is not UTF-8.
+    private static Path child(Path directory, String name) {
+        String above = directory.toUri().toString();
+        return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));
+    }
+
+    private List<Listing.ListedEntry> list(String directory) throws IOException {
+        List<Listing.ListedEntry> all = new ArrayList<>();
+        String request = "/v1/list/" + PathArgument.encode(directory) + "?consistency=local&limit=" + PAGE;
+        for (String after = ""; ; ) {
+            ApiClient.Answer answer = node.get(request + after);
+            if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return all;
+            }
+            List<Listing.ListedEntry> page = answer.as(Listing.class).entries();
+            all.addAll(page);
+            if (page.size() < PAGE) {
+                return all;
+            }
+            after = "&after=" + URLEncoder.encode(all.getLast().name(), StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.lockstep.interfaces.cli.places;
+
+import dev.lockstep.interfaces.cli.config.InstalledService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// A temporary bind mount of a directory, without the mounts below it. It shows the files that those hide, and stays
+/// when the directory is unmounted at its first path.
+record SecondMount(Path path) implements AutoCloseable {
+    static SecondMount of(Path directory) throws IOException, InterruptedException {
+        Path path = Files.createTempDirectory("lockstep-place").toRealPath();
+        try {
+            InstalledService.run("mount", "--bind", "--make-private", directory.toString(), path.toString());
+        } catch (IOException refused) {
+            Files.delete(path);
+            throw refused;
+        }
+        return new SecondMount(path);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            InstalledService.tryToRun("umount", path.toString());
+            Files.delete(path);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

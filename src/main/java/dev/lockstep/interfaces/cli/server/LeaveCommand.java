@@ -1,0 +1,105 @@
+package dev.lockstep.interfaces.cli.server;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.history.verify.SyncReport;
+import dev.lockstep.interfaces.cli.admin.MembersCommand;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.cli.config.InstalledService;
+import dev.lockstep.interfaces.cli.config.LastWords;
+import dev.lockstep.interfaces.cli.config.NodeOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "leave",
+        description = "Remove this server from its cluster, once the others hold its files. Its folder is left"
+                + " unchanged and no longer replicated.")
+public final class LeaveCommand implements Callable<Integer> {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--force",
+            description = "Go on even if changes are not committed, or the majority or last copies of files are lost.")
+    private boolean isForced;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Path file = api.configuration();
+        try {
+            NodeConfig config = NodeOptions.of(file).configured(null);
+            boolean isMeant = api.folder() == null
+                    || Folders.containing(api.folder(), file).isPresent();
+            if (isMeant && LastWords.isOfRemoval(config.state())) {
+                LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is no member");
+                return ExitCode.OK;
+            }
+            return api.run(client -> leave(client, config, file));
+        } catch (InvalidConfiguration unknown) {
+            LogFormat.tell(String.valueOf(unknown.getMessage()));
+            return ExitCode.FAILED;
+        }
+    }
+
+    private int leave(ApiClient client, NodeConfig config, Path file) throws IOException, InterruptedException {
+        if (!client.status().folder().equals(config.folder().toString())) {
+            throw new IOException("the node that answers is not that of " + file + ": use `lockstep members remove`");
+        }
+        if (!isForced) {
+            requireCommitted(client.sync(PATIENCE), config);
+        }
+        try {
+            int status = MembersCommand.remove(client, config.node().value(), isForced);
+            if (status != ExitCode.OK && !LastWords.isOfRemoval(config.state())) {
+                return status;
+            }
+        } catch (IOException ended) {
+            // The node may end before it has answered.
+            if (!awaitEnd(config)) {
+                throw ended;
+            }
+            System.out.println(config.node() + MembersCommand.REMOVED);
+        }
+        if (awaitEnd(config)
+                && InstalledService.runs(file)
+                && api.otherFolders().isEmpty()) {
+            InstalledService.remove();
+        }
+        return ExitCode.OK;
+    }
+
+    private static void requireCommitted(ApiClient.Answer sync, NodeConfig config) throws IOException {
+        if (sync.statusCode() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(config.node() + " stays a member: not all changes in its folder are committed. See"
+                    + " lockstep status, or leave them behind with --force");
+        }
+        List<PathProblem> changing = sync.as(SyncReport.class).changing();
+        if (!changing.isEmpty()) {
+            PathProblem file = changing.getFirst();
+            throw new IOException(config.node() + " stays a member: " + file.path() + " is not committed, because it "
+                    + file.reason() + ". Stop the program that writes to it, or leave its changes behind with --force");
+        }
+    }
+
+    /// @return whether the node has ended for its removal
+    private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
+        return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> LastWords.isOfRemoval(config.state()));
+    }
+}

@@ -1,0 +1,78 @@
+package dev.lockstep.interfaces.cli.server;
+
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.members.OwnAddress;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.net.spi.InetAddressResolver;
+import java.net.spi.InetAddressResolver.LookupPolicy;
+import java.net.spi.InetAddressResolverProvider;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+
+/// Answers [InetAddress#getLocalHost()] without waiting for DNS. Libraries call it only to name the process, and a
+/// server whose name is not in DNS would wait ten seconds at every start.
+///
+/// Java caches that answer for all lookups of the machine's name, also for the address of the node. So it is the true
+/// one if that comes in time, and else the machine's address in the network.
+public final class OwnNameResolver extends InetAddressResolverProvider {
+    private static final Duration LOOKUP_MAX = Duration.ofMillis(100);
+
+    @Override
+    public InetAddressResolver get(Configuration configuration) {
+        InetAddressResolver usual = configuration.builtinResolver();
+        String own = configuration.lookupLocalHostName();
+        return new InetAddressResolver() {
+            @Override
+            public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
+                return host.equals(own) && isAskedForLocalHost()
+                        ? promptly(own, () -> usual.lookupByName(host, policy).toList()).stream()
+                        : usual.lookupByName(host, policy);
+            }
+
+            @Override
+            public String lookupByAddress(byte[] address) throws UnknownHostException {
+                return usual.lookupByAddress(address);
+            }
+        };
+    }
+
+    static List<InetAddress> promptly(String own, Callable<List<InetAddress>> lookup) throws UnknownHostException {
+        FutureTask<List<InetAddress>> found = new FutureTask<>(lookup);
+        Thread.ofPlatform().daemon().name("own-name").start(found);
+        try {
+            Optional<List<InetAddress>> answer = Futures.tryAwait(found, LOOKUP_MAX);
+            if (answer.isPresent()) {
+                return answer.get();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        // Without the name, Java would ask DNS for it by a reverse lookup.
+        return List.of(InetAddress.getByAddress(own, inNetwork().getAddress()));
+    }
+
+    private static InetAddress inNetwork() {
+        try {
+            return InetAddress.ofLiteral(OwnAddress.usual().host());
+        } catch (InvalidConfiguration none) {
+            return InetAddress.getLoopbackAddress();
+        }
+    }
+
+    private static boolean isAskedForLocalHost() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("getLocalHost")
+                        && frame.getClassName().equals(InetAddress.class.getName())));
+    }
+
+    @Override
+    public String name() {
+        return "lockstep";
+    }
+}

@@ -1,0 +1,66 @@
+package dev.lockstep.interfaces.cli.server;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.members.LostMembers;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.disk.state.StateDirectory;
+import dev.lockstep.interfaces.cli.config.InstalledService;
+import dev.lockstep.interfaces.cli.config.NodeOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "recover",
+        description =
+                "After a majority of the members is permanently lost: make this stopped node the only member. It keeps"
+                        + " all its data. Changes that only the lost members had are lost. None of them may start with its old state.")
+public final class RecoverCommand implements Callable<Integer> {
+    @Mixin
+    private NodeOptions options = new NodeOptions();
+
+    @Option(names = "--peers", description = "The same as for `lockstep node`, for a cluster on one machine.")
+    private @Nullable String peers;
+
+    @Option(names = "--yes", description = "Confirm that the other members are permanently lost.")
+    private boolean isAgreed;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!isAgreed) {
+            LogFormat.tell(
+                    "this gives up all other members for good, and what only they have; if they are lost: --yes");
+            return ExitCode.WRONG_USAGE;
+        }
+        try {
+            NodeConfig config = options.configured(peers);
+            List<Member> lost = LostMembers.giveUp(config.home());
+            if (InstalledService.runs(options.file())) {
+                InstalledService.own(config);
+            }
+            System.out.println(config.node() + " is the only member now; given up are "
+                    + lost.stream().map(member -> member.node().value()).toList()
+                    + ". Start it"
+                    + (peers == null
+                            ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
+                            : " as usual")
+                    + "; then let new servers in: lockstep invite");
+            LogFormat.tell("once it runs, lockstep status names the files whose bytes only the others had");
+            return ExitCode.OK;
+        } catch (StateDirectory.InUse running) {
+            LogFormat.tell(running.fact() + ": stop that node first: " + InstalledService.howToStop(options.file()));
+            return ExitCode.FAILED;
+        } catch (StartRefused | IOException refused) {
+            LogFormat.tell(String.valueOf(refused.getMessage()));
+            return ExitCode.FAILED;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.lockstep.interfaces.cli.server;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "renew-key",
+        description = "Give this server's node a new key; the cluster never accepts the old one again. The node is no"
+                + " member for some seconds, and keeps its folder and history.")
+public final class RenewKeyCommand implements Callable<Integer> {
+    private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "How long to wait for the node to be a member again (default: 180 seconds).")
+    private int timeoutSeconds = 180;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            String store = begin(client);
+            if (!Polling.every(ASK_AGAIN)
+                    .atMost(Duration.ofSeconds(timeoutSeconds))
+                    .until(() -> hasJoined(client, store))) {
+                LogFormat.tell("the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
+                        + " with the renewal by itself, and its log says what it waits for");
+                return ExitCode.NOT_IN_TIME;
+            }
+            System.out.println("the new key is " + store);
+            return ExitCode.OK;
+        });
+    }
+
+    /// @return the id of the new store
+    private static String begin(ApiClient client) throws IOException {
+        try {
+            return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
+                    .as(Responses.Renewal.class)
+                    .store();
+        } catch (ApiClient.Refused refused) {
+            // The exit status of other changes of the members.
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    private static boolean hasJoined(ApiClient client, String store) {
+        try {
+            Responses.Roster roster = client.get("/v1/members").as(Responses.Roster.class);
+            return roster.hasJoined()
+                    && roster.members().stream()
+                            .anyMatch(one -> one.store().equals(store) && (one.votes() || one.reader()));
+        } catch (IOException restarting) {
+            return false;
+        }
+    }
+}

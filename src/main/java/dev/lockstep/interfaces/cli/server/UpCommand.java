@@ -1,0 +1,155 @@
+package dev.lockstep.interfaces.cli.server;
+
+import dev.lockstep.base.model.Precedence;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.JoinTerms;
+import dev.lockstep.cluster.members.OwnAddress;
+import dev.lockstep.cluster.members.setup.Bootstrap;
+import dev.lockstep.cluster.members.setup.Joining;
+import dev.lockstep.cluster.members.setup.Secret;
+import dev.lockstep.cluster.members.setup.Seeds;
+import dev.lockstep.disk.state.ExpectedMounts;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.cli.config.NodeOptions;
+import dev.lockstep.interfaces.cli.health.PlaceOffers;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "up",
+        description = "Found a cluster, join it, or just start the node: the same command on every machine, in any"
+                + " order, any number of times.")
+public final class UpCommand implements Callable<Integer> {
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final JoinTerms TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);
+
+    @Option(
+            names = "--with",
+            required = true,
+            paramLabel = "HOSTS",
+            description = "The machines to ask, between commas, each as HOST or HOST:PORT. The first three found the"
+                    + " cluster, once all answer.")
+    private String with = "";
+
+    @Option(
+            names = "--timeout",
+            converter = Amount.Seconds.class,
+            description = "Give up if this machine is no member after so many seconds, or a time such as 5m.")
+    private int timeoutSeconds;
+
+    @Option(names = "--join-only", description = "Never found a cluster: wait until a listed machine is a member.")
+    private boolean isJoinOnly;
+
+    @Mixin
+    private NodeOptions options = new NodeOptions();
+
+    private final long beganNanos = System.nanoTime();
+    private String lastTold = "";
+
+    @Override
+    public Integer call() {
+        try {
+            Seeds seeds = Seeds.parse(with);
+            NodeConfig config = options.fresh(seeds::own);
+            awaitDisk(config);
+            Secret secret = config.secret()
+                    .orElseThrow(() -> new InvalidConfiguration("no secret is named: --secret-file FILE, with the same"
+                            + " 32 random characters or more on every machine"));
+            Optional<Identity> member = Identity.read(config.state());
+            if (member.isPresent()) {
+                new SetUpAgain(options, config, member.get()).run(false);
+            } else {
+                enter(config, seeds, secret);
+                NodeRun.asInstalled(options, config, PlaceOffers::afterStart);
+            }
+            return ExitCode.OK;
+        } catch (InterruptedException stopped) {
+            return ExitCode.OK;
+        } catch (TimeoutException late) {
+            LogFormat.tell("no member after " + timeoutSeconds + " s; the same command goes on from here");
+            return ExitCode.NOT_IN_TIME;
+        } catch (StartRefused | IOException refused) {
+            return NodeRun.ended(refused, String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private void awaitDisk(NodeConfig config) throws IOException, InterruptedException, TimeoutException {
+        ExpectedMounts mounts = ExpectedMounts.beside(options.file());
+        while (Identity.read(config.state()).isEmpty()) {
+            Optional<String> obstacle = mounts.obstacle(config.home());
+            if (obstacle.isEmpty()) {
+                return;
+            }
+            pause("waiting: " + obstacle.get(), RETRY);
+        }
+    }
+
+    private void enter(NodeConfig config, Seeds seeds, Secret secret)
+            throws StartRefused, IOException, InterruptedException, TimeoutException {
+        OwnAddress.requireOutside(config.address());
+        try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
+            options.requireStartable(config);
+            Optional<Bootstrap.Progress.Invited> invited = search(joining, seeds, secret);
+            while (invited.isPresent() && !join(joining, invited.get())) {
+                invited = search(joining, seeds, secret);
+            }
+            // If the process is killed before this, the next `up` finds the state and writes the settings.
+            boolean _ = options.toKeep(config).write();
+            LogFormat.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
+                    + "; settings are in " + options.file());
+        }
+    }
+
+    /// @return empty if this machine has become a founding member
+    private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret)
+            throws StartRefused, IOException, InterruptedException, TimeoutException {
+        try (Joining.Search search = joining.search(seeds, secret, isJoinOnly)) {
+            while (true) {
+                switch (search.bootstrap().attempt()) {
+                    case Bootstrap.Progress.Founded() -> {
+                        return Optional.empty();
+                    }
+                    case Bootstrap.Progress.Invited invited -> {
+                        return Optional.of(invited);
+                    }
+                    case Bootstrap.Progress.Waiting(String reason) -> pause(reason, RETRY);
+                }
+            }
+        }
+    }
+
+    private boolean join(Joining joining, Bootstrap.Progress.Invited by)
+            throws InvalidConfiguration, InterruptedException, TimeoutException {
+        try (Joining.Invited invited = joining.ask(by.member(), by.invitation())) {
+            var _ = invited.join(TERMS, false);
+            return true;
+        } catch (IOException refused) {
+            // Each attempt adds an invitation to the log.
+            pause("not admitted yet: " + refused.getMessage(), RETRY.multipliedBy(10));
+            return false;
+        }
+    }
+
+    private void pause(String reason, Duration time) throws InterruptedException, TimeoutException {
+        if (!reason.equals(lastTold)) {
+            lastTold = reason;
+            LogFormat.tell(reason);
+        }
+        if (timeoutSeconds > 0
+                && Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= timeoutSeconds) {
+            throw new TimeoutException();
+        }
+        Thread.sleep(time);
+    }
+}

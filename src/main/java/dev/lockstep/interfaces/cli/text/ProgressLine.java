@@ -1,0 +1,62 @@
+package dev.lockstep.interfaces.cli.text;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One line on a terminal that says how far some work is, once it has taken two seconds. It is removed at the end.
+public final class ProgressLine implements AutoCloseable {
+    private static final Duration AFTER = Duration.ofSeconds(2);
+    private static final Duration EVERY = Duration.ofSeconds(1);
+    /// To the first column, and erase the line.
+    private static final String CLEAR = EscapingStream.ESCAPE + "[G" + EscapingStream.ESCAPE + "[K";
+
+    private final long begunNanos = System.nanoTime();
+    private final Supplier<String> text;
+    private final @Nullable Thread thread;
+    private boolean isShown;
+    private boolean isClosed;
+
+    /// @param text is called on another thread, and may block
+    public ProgressLine(Supplier<String> text) {
+        this.text = text;
+        this.thread = Screen.ERR.isCapable()
+                ? Thread.ofPlatform().daemon().name("progress").start(this::run)
+                : null;
+    }
+
+    private void run() {
+        try {
+            Thread.sleep(AFTER);
+            int columns = Screen.columns();
+            while (true) {
+                String now = text.get();
+                String line = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds() + " s: " + now;
+                show(line.substring(0, Math.min(line.length(), columns - 1)));
+                Thread.sleep(EVERY);
+            }
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void show(String line) {
+        if (!isClosed) {
+            isShown = true;
+            System.err.print(CLEAR + line);
+            System.err.flush();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (isShown) {
+            System.err.print(CLEAR);
+            System.err.flush();
+        }
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.lockstep.interfaces.cli.volumes;
+
+import dev.lockstep.disk.state.ServiceNotifier;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.VolumeNode;
+import dev.lockstep.interfaces.cli.config.Folders;
+import dev.lockstep.interfaces.volumes.docker.DockerPlugin;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "docker",
+        description = "Serve volumes to the Docker engine of this machine, as the driver lockstep, until this command"
+                + " is stopped. The service lockstep-volumes runs it.")
+final class DockerVolumesCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(
+            names = "--socket",
+            paramLabel = "FILE",
+            description = "Socket for the engine (default: /run/docker/plugins/lockstep.sock).")
+    private Path socket = Path.of("/run/docker/plugins/lockstep.sock");
+
+    @Option(
+            names = "--state",
+            paramLabel = "DIR",
+            description =
+                    "Directory for the list of mounts; a reboot has to empty it (default: /run/lockstep-volumes).")
+    private Path state = Path.of("/run/lockstep-volumes");
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return ApiOptions.guarded(this::serve);
+    }
+
+    private int serve() throws IOException, InterruptedException {
+        BlockingQueue<Throwable> defects = new LinkedBlockingQueue<>();
+        try (DockerPlugin plugin =
+                new DockerPlugin(new VolumeNode(api.connection()), state, configuredFolder(), defects::add)) {
+            plugin.start(socket);
+            ServiceNotifier.fromEnvironment().send("READY=1");
+            System.out.println("serving volumes at " + socket);
+            throw new IllegalStateException(defects.take());
+        } catch (AccessDeniedException denied) {
+            throw new IOException("no access to " + denied.getFile() + ": run this as root", denied);
+        }
+    }
+
+    /// Empty if the node is named by its address.
+    private Optional<Path> configuredFolder() {
+        return api.isOneNamed() && api.folder() == null
+                ? Optional.empty()
+                : Folders.all(api.first()).stream()
+                        .filter(file -> file.path().equals(api.configuration()))
+                        .findFirst()
+                        .flatMap(Folders::folder);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.lockstep.interfaces.cli.volumes;
+
+import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.VolumeNode;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.volumes.kubernetes.PodNode;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The requests of the driver for Kubernetes, sent to the node of its pod by HTTP.
+record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) implements PodNode {
+    private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(20);
+
+    @Override
+    public boolean hasBeenMember() throws IOException {
+        return Identity.read(state).isPresent() || FolderMarker.isIn(folder);
+    }
+
+    @Override
+    public boolean isLeader() throws IOException, InterruptedException {
+        NodeStatus status = connection.open().status();
+        return status.hasQuorum() && status.node().equals(status.leader());
+    }
+
+    @Override
+    public Condition condition() throws IOException, InterruptedException {
+        ApiClient client = connection.open();
+        return new Condition(
+                client.quietly("/readyz").statusCode() == HttpURLConnection.HTTP_OK,
+                roster(client).hasJoined(),
+                client.status().commitIndex());
+    }
+
+    @Override
+    public boolean hasPlaced(long logIndex) throws IOException, InterruptedException {
+        return connection.open().quietly("/v1/placed/" + logIndex + "?wait=1").statusCode()
+                == HttpURLConnection.HTTP_NO_CONTENT;
+    }
+
+    @Override
+    public List<Colleague> colleagues() throws IOException, InterruptedException {
+        return roster(connection.open()).members().stream()
+                .map(one -> new Colleague(one.node(), one.votes(), one.reader()))
+                .toList();
+    }
+
+    private static Responses.Roster roster(ApiClient client) throws IOException {
+        return client.quietly("/v1/members").as(Responses.Roster.class);
+    }
+
+    @Override
+    public void remove(String member) throws IOException, InterruptedException {
+        var _ = connection
+                .open()
+                .post("/v1/members/remove", new RequestBodies.Dismiss(member, false), ORDER_TIMEOUT)
+                .as(Responses.Done.class);
+    }
+
+    @Override
+    public void commit(String path) throws IOException {
+        List<String> unsettled =
+                new VolumeNode(connection).gather(path, COMMIT_PATIENCE).unsettled();
+        if (!unsettled.isEmpty()) {
+            throw new IOException("waiting for " + path + ": " + unsettled.getFirst());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.lockstep.interfaces.cli.volumes;
+
+import dev.lockstep.base.model.Build;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.VolumeNode;
+import dev.lockstep.interfaces.volumes.Volumes;
+import dev.lockstep.interfaces.volumes.kubernetes.KubernetesApi;
+import dev.lockstep.interfaces.volumes.kubernetes.KubernetesDriver;
+import dev.lockstep.interfaces.volumes.kubernetes.PodNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The paths are those of the Helm chart and of `container.sh`.
+@Command(
+        name = "kubernetes",
+        description = "Form the cluster, make volumes for claims, and mount them for the kubelet. The Helm chart runs"
+                + " this beside each node.")
+final class KubernetesVolumesCommand implements Callable<Integer> {
+    private static final Path FOLDER = Path.of("/srv/shared");
+    private static final Path PRIVATE = Path.of("/srv/.lockstep");
+    private static final Path RUN = Path.of("/run/lockstep-kubernetes");
+    private static final Path READINESS = Path.of("/tmp/lockstep-readiness");
+
+    @Option(names = "--node", required = true, paramLabel = "NAME", description = "Name of this machine in Kubernetes.")
+    private String name = "";
+
+    @Option(
+            names = "--kubelet",
+            paramLabel = "DIR",
+            description = "Root directory of the kubelet (default: ${DEFAULT-VALUE}).")
+    private Path kubelet = Path.of("/var/lib/kubelet");
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return ApiOptions.guarded(this::serve);
+    }
+
+    /// The usual advice, such as `lockstep init`, would be wrong in a pod.
+    private static ApiClient connect() throws PodNode.NotRunning {
+        try {
+            return ApiClient.connect(null, null, PRIVATE.resolve("lockstep.toml"));
+        } catch (IOException silent) {
+            throw new PodNode.NotRunning(silent);
+        }
+    }
+
+    private int serve() throws IOException, InterruptedException {
+        ApiClient.Connection node = KubernetesVolumesCommand::connect;
+        BlockingQueue<Throwable> defects = new ArrayBlockingQueue<>(1);
+        try (KubernetesApi api = KubernetesApi.ofPod(System.getenv());
+                KubernetesDriver driver = new KubernetesDriver(
+                        new KubernetesDriver.Site(name, kubelet, PRIVATE.resolve("kubernetes"), RUN, READINESS),
+                        Build.TEXT,
+                        api,
+                        new Volumes(new VolumeNode(node)),
+                        new KubernetesNode(node, FOLDER, PRIVATE.resolve(FOLDER.getFileName())),
+                        defects::offer)) {
+            Runtime.getRuntime().addShutdownHook(new Thread(driver::close));
+            driver.start();
+            throw new IllegalStateException("a loop of the driver has ended", defects.take());
+        }
+    }
+}

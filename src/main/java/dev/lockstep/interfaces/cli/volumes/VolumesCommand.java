@@ -1,0 +1,199 @@
+package dev.lockstep.interfaces.cli.volumes;
+
+import dev.lockstep.history.query.Listing;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeNode;
+import dev.lockstep.interfaces.cli.client.VolumeOption;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Table;
+import dev.lockstep.interfaces.volumes.NodeApi;
+import dev.lockstep.interfaces.volumes.Volume;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import dev.lockstep.interfaces.volumes.Volumes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+@Command(
+        name = "volumes",
+        description = "List the volumes of containers, with their sizes and users.",
+        subcommands = {
+            VolumesCommand.Restore.class,
+            VolumesCommand.Remove.class,
+            KubernetesVolumesCommand.class,
+            DockerVolumesCommand.class,
+        })
+public final class VolumesCommand implements Callable<Integer> {
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--removed", description = "List the removed volumes instead.")
+    private boolean isRemoved;
+
+    @Option(names = "--json", description = "Print one JSON object for each volume.")
+    private boolean isJson;
+
+    private record Size(long files, long bytes) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            VolumeNode node = new VolumeNode(() -> client);
+            List<Volume> volumes = new Volumes(node)
+                    .list().stream()
+                            .filter(one -> (one.state() == Volume.State.REMOVED) == isRemoved)
+                            .toList();
+            Map<String, Size> sizes = sizes(volumes, node, client);
+            Table table = new Table(1, 2);
+            table.addHead("VOLUME", "FILES", "SIZE", "USED BY");
+            for (Volume volume : volumes) {
+                Size size = sizes.getOrDefault(volume.name().path(), new Size(0, 0));
+                table.add(volume.name(), size.files(), Table.size(size.bytes()), users(volume));
+                if (isJson) {
+                    System.out.println(json(volume, size));
+                }
+            }
+            if (!isJson) {
+                System.out.println(
+                        volumes.isEmpty() ? "no volumes" : table.toString().stripTrailing());
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    /// @return by path
+    private static Map<String, Size> sizes(List<Volume> volumes, VolumeNode node, ApiClient client) throws IOException {
+        Map<String, Size> sizes = new HashMap<>();
+        List<String> parents = volumes.stream()
+                .map(one -> one.name().path().replaceFirst("/[^/]*$", ""))
+                .distinct()
+                .toList();
+        for (String parent : parents) {
+            for (Listing.ListedEntry entry : node.entries(parent, NodeApi.Reading.LOCAL)) {
+                String path = parent + "/" + entry.name();
+                if (entry.files() != null && entry.size() != null) {
+                    sizes.put(path, new Size(entry.files(), entry.size()));
+                } else if (volumes.stream().anyMatch(one -> one.name().path().equals(path))) {
+                    sizes.put(path, counted(path, client));
+                }
+            }
+        }
+        return sizes;
+    }
+
+    /// A list has no totals for a large directory.
+    private static Size counted(String path, ApiClient client) throws IOException {
+        long files = 0;
+        long bytes = 0;
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(
+                client.open("/v1/entries/" + PathArgument.encode(path)), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                JsonNode entry = JsonMapper.shared().readTree(line);
+                if (!entry.path("type").asString("").equals("directory")) {
+                    files++;
+                    bytes += entry.path("size").asLong(0);
+                }
+            }
+        }
+        return new Size(files, bytes);
+    }
+
+    private static String users(Volume volume) {
+        return switch (volume.state()) {
+            case LIVE ->
+                volume.uses().isEmpty()
+                        ? "nobody"
+                        : volume.uses().stream()
+                                .map(use -> use.user() + " on " + use.node())
+                                .collect(Collectors.joining(", "));
+            case REMOVING -> "nobody; it is being removed";
+            case REMOVED -> "nobody; it is removed";
+        };
+    }
+
+    private static ObjectNode json(Volume volume, Size size) {
+        ObjectNode json = JsonMapper.shared()
+                .createObjectNode()
+                .put("name", volume.name().text())
+                .put("path", volume.name().path())
+                .put("state", volume.state().name().toLowerCase(Locale.ROOT))
+                .put("files", size.files())
+                .put("bytes", size.bytes());
+        ArrayNode uses = json.putArray("uses");
+        volume.uses().forEach(use -> uses.addObject().put("node", use.node()).put("user", use.user()));
+        return json;
+    }
+
+    @Command(name = "restore", description = "Bring a removed volume back, with the files that it had.")
+    static final class Restore implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NAME", description = "The volume; for a claim, NAMESPACE/CLAIM.")
+        private String typed = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.run(client -> {
+                Volumes volumes = new Volumes(new VolumeNode(() -> client));
+                VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.REMOVED);
+                boolean isLive = is(Volume.State.LIVE, name, volumes);
+                volumes.restore(name);
+                System.out.println(isLive ? "nothing changed: " + name + " is not removed" : name + " is back");
+                return ExitCode.OK;
+            });
+        }
+    }
+
+    @Command(name = "remove", description = "Delete a volume on all machines. Its files stay in the history.")
+    static final class Remove implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(paramLabel = "NAME", description = "The volume; for a claim, NAMESPACE/CLAIM.")
+        private String typed = "";
+
+        @Option(names = "--force", description = "Also if it is listed as used, as by a machine that is off.")
+        private boolean isForced;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.run(client -> {
+                Volumes volumes = new Volumes(new VolumeNode(() -> client));
+                VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.LIVE);
+                boolean isRemoved = is(Volume.State.REMOVED, name, volumes);
+                if (isForced) {
+                    volumes.removeByForce(name);
+                } else {
+                    volumes.remove(name);
+                }
+                System.out.println(
+                        isRemoved
+                                ? "nothing changed: " + name + " is removed already"
+                                : name + " is removed. To undo this: lockstep volumes restore " + name);
+                return ExitCode.OK;
+            });
+        }
+    }
+
+    private static boolean is(Volume.State state, VolumeName name, Volumes volumes) throws IOException {
+        return volumes.find(name).filter(found -> found.state() == state).isPresent();
+    }
+}

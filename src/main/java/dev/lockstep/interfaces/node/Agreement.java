@@ -1,0 +1,106 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.ratis.RatisConfig;
+import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.JoinAnswers;
+import dev.lockstep.cluster.members.KnownMembers;
+import dev.lockstep.cluster.members.MemberAddresses;
+import dev.lockstep.cluster.members.Members;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.disk.state.StateDirectory;
+import dev.lockstep.history.query.LogProgress;
+import dev.lockstep.history.verify.CatalogComparison;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/// The log, the catalog that it drives, and the members that agree on it.
+///
+/// @param questions   to the servers
+/// @param withWitness the same questions to the witness, too
+record Agreement(
+        Consensus consensus,
+        CatalogDriver driver,
+        LogProgress progress,
+        CatalogComparison comparison,
+        Members members,
+        PeerQuestions questions,
+        PeerQuestions withWitness) {
+
+    /// Starts the log, and answers the calls about members.
+    ///
+    /// @param onApplied runs on the applying thread after each log index
+    static Agreement start(ThisRun run, Endpoint endpoint, Storage storage, Runnable onApplied)
+            throws StartRefused, IOException, InterruptedException {
+        Catalog catalog = storage.catalog();
+        Member self = endpoint.self();
+        PeerPort port = endpoint.port();
+        CatalogComparison comparison = new CatalogComparison(run.node(), catalog);
+        LogProgress progress = run.life().add(new LogProgress(catalog.appliedIndex()));
+        LongConsumer passed = logIndex -> {
+            if (catalog.hasOwnerNumbers()) {
+                run.directory().useOwnerNumbers();
+            }
+            comparison.applied(logIndex);
+            progress.passed(logIndex);
+            onApplied.run();
+        };
+        CatalogDriver driver = new CatalogDriver(catalog, run.lastRun().syncedIndex(), passed, run.life()::fail);
+        RatisConsensus consensus = run.life().add(RatisConsensus.start(ratisConfig(run, endpoint), port, driver));
+        if (consensus.isOlder()) {
+            run.lastRun().markRestored();
+        }
+        Members members = new Members(
+                self,
+                consensus,
+                catalog,
+                endpoint.addresses(),
+                port,
+                run.config().state(),
+                InstantSource.system());
+        KnownMembers known = new KnownMembers(endpoint.identity(), consensus, port);
+        port.trust(known);
+        port.serve(
+                JoinAnswers.PREFIX,
+                new JoinAnswers(
+                        endpoint.identity().cluster(),
+                        members,
+                        catalog,
+                        storage.folder(),
+                        port,
+                        InstantSource.system()));
+        port.serve("cluster.", (caller, method, request) -> switch (method) {
+            case KnownMembers.LIST -> known.list();
+            case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(caller, request, port);
+            default -> throw new IOException("no such call: " + method);
+        });
+        return new Agreement(
+                consensus,
+                driver,
+                progress,
+                comparison,
+                members,
+                new PeerQuestions(self, port, members::servers, members::all),
+                new PeerQuestions(self, port, members::list, members::all));
+    }
+
+    private static RatisConfig ratisConfig(ThisRun run, Endpoint endpoint) {
+        Identity identity = endpoint.identity();
+        return new RatisConfig(
+                identity.cluster(),
+                endpoint.self(),
+                identity.isJoiner() ? List.of() : identity.members(),
+                run.directory().part("raft"),
+                !StateDirectory.hasRun(run.directory().path()),
+                Long.getLong("lockstep.snapshotTriggerEntries", RatisConfig.SNAPSHOT_TRIGGER_ENTRIES),
+                Integer.getInteger("lockstep.segmentBytesMax", RatisConfig.SEGMENT_BYTES_MAX),
+                RatisConfig.SILENCE_MILLIS);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.catalog.Applied;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.Result;
+import dev.lockstep.cluster.consensus.Commit;
+import dev.lockstep.cluster.consensus.ReplicatedState;
+import dev.lockstep.replication.replica.FolderReplica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies commits to the catalog and passes the results to the folder.
+public final class CatalogDriver implements ReplicatedState {
+    private static final Logger log = LoggerFactory.getLogger(CatalogDriver.class);
+
+    private final Catalog catalog;
+    /// Commits up to here are applied, and their contents on disk.
+    private final long settledIndex;
+    private final LongConsumer passed;
+    private final CompletableFuture<FolderReplica> replica = new CompletableFuture<>();
+    private final Consumer<Throwable> failed;
+    private volatile Consumer<Applied> listener = _ -> {};
+    private volatile long installedIndex;
+
+    /// @param syncedIndex the last sync point of earlier runs, see
+    /// [dev.lockstep.replication.replica.recovery.PreviousRun]
+    /// @param passed      receives each log index once it is in the catalog, on the applying thread
+    /// @param failed      receives a defect: the node must end
+    public CatalogDriver(Catalog catalog, long syncedIndex, LongConsumer passed, Consumer<Throwable> failed) {
+        this.catalog = catalog;
+        this.settledIndex = Math.min(syncedIndex, catalog.appliedIndex());
+        this.passed = passed;
+        this.failed = failed;
+    }
+
+    /// Passes all further commits to the replica, which compares the folder with the whole catalog at its start.
+    public void feeds(FolderReplica theReplica) {
+        theReplica.advanced(catalog.appliedIndex());
+        replica.complete(theReplica);
+    }
+
+    /// @param theListener receives each applied commit, on the applying thread; must return at once
+    public void listens(Consumer<Applied> theListener) {
+        listener = theListener;
+    }
+
+    /// The log index of the last snapshot whose installation has begun in this run; 0 if there is none.
+    long installedIndex() {
+        return installedIndex;
+    }
+
+    @Override
+    public long appliedIndex() {
+        return catalog.appliedIndex();
+    }
+
+    @Override
+    public void apply(Commit commit) {
+        if (commit.logIndex() <= settledIndex) {
+            advance(commit.logIndex());
+            return;
+        }
+        Applied applied = catalog.apply(commit.logIndex(), commit.command());
+        passed.accept(commit.logIndex());
+        listener.accept(applied);
+        FailPoint.CATALOG_APPLIED.pass();
+        if (applied.result() == Result.UNREADABLE) {
+            log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("unreadable log entry skipped");
+        }
+        try {
+            replica.join().applied(applied);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public boolean isReadable(Bytes command) {
+        return CommandCodec.isOfKnownFormat(command);
+    }
+
+    @Override
+    public void advance(long logIndex) {
+        catalog.advance(logIndex);
+        passed.accept(logIndex);
+        replica.join().advanced(logIndex);
+    }
+
+    @Override
+    public Pin pin() {
+        Catalog.Pinned pinned = catalog.pin();
+        return new Pin() {
+            @Override
+            public long logIndex() {
+                return pinned.appliedIndex();
+            }
+
+            @Override
+            public void writeTo(Path file) throws IOException {
+                pinned.writeTo(file);
+                // The log may be truncated from now on: write to disk all that it would restore.
+                catalog.flush();
+            }
+
+            @Override
+            public void close() {
+                pinned.close();
+            }
+        };
+    }
+
+    @Override
+    public long estimatedSnapshotBytes() {
+        return catalog.estimatedSnapshotBytes();
+    }
+
+    @Override
+    public void install(Path file, long logIndex) throws IOException {
+        installedIndex = logIndex;
+        catalog.install(file, logIndex);
+        passed.accept(logIndex);
+        var _ = replica.thenAccept(running -> running.installed(logIndex));
+    }
+
+    @Override
+    public CompletableFuture<Void> syncPoint(long logIndex) {
+        return replica.join().syncPoint(logIndex);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        failed.accept(cause);
+    }
+}

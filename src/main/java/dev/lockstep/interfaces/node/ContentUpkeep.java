@@ -1,0 +1,87 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.history.erase.ErasingMember;
+import dev.lockstep.history.erase.ErasureLoop;
+import dev.lockstep.history.retention.HistoryKeeper;
+import dev.lockstep.history.retention.HistoryPeriods;
+import dev.lockstep.history.retention.Redundancy;
+import dev.lockstep.history.retention.StagedSweep;
+import dev.lockstep.history.retention.WitnessStore;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Transfer;
+import java.time.InstantSource;
+
+/// Keeps old and undone contents on enough servers, and within their limits, and carries out erasures.
+record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
+    /// Answers the calls of peers for contents from now on.
+    static ContentUpkeep open(
+            ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
+        PeerQuestions questions = agreement.questions();
+        ContentSearch search = replication.search();
+        Redundancy.Sources sources = new Redundancy.Sources(
+                run.node(),
+                questions::addressees,
+                storage.catalog(),
+                storage.contents(),
+                search,
+                replication.replica(),
+                System::nanoTime);
+        HistoryKeeper history = new HistoryKeeper(
+                sources,
+                storage.stores().index(),
+                agreement.progress(),
+                () -> run.config().tuned().retention(),
+                InstantSource.system(),
+                run.runningTime()::since);
+        HolderSurvey holders = new HolderSurvey(run.node(), questions::call, search, history);
+        PeerCalls.Service contents = (caller, method, request) -> method.equals(HolderSurvey.WITHOUT)
+                ? holders.serve(request)
+                : replication.lines().serveContent(caller, method, request);
+        endpoint.port().serve(Transfer.PREFIX, contents);
+        return new ContentUpkeep(
+                sources,
+                history,
+                holders,
+                UndoneKeeper.of(run.config(), storage.stores().undone(), run.runningTime(), search));
+    }
+
+    void begin(ThisRun run, Member self, Storage storage, Agreement agreement, Replication replication) {
+        Lifecycle life = run.life();
+        ContentStore contents = storage.contents();
+        ContentSearch search = replication.search();
+        Consensus consensus = agreement.consensus();
+        ErasureLoop erasures = new ErasureLoop(
+                new ErasingMember(self, storage.stores(), replication.replica(), consensus, search, System::nanoTime),
+                logIndex -> run.terms().isWitness() || history.knownErasure() >= logIndex);
+        life.paced("erasure", () -> erasures.round(agreement.progress()));
+        if (run.terms().isWitness()) {
+            WitnessStore store =
+                    new WitnessStore(contents, new WitnessedServers(agreement.questions(), search, storage.catalog()));
+            contents.makesRoom(store);
+            life.every("deposit", WitnessStore.ROUND, store::tryRound);
+        } else {
+            contents.makesRoom(history.roomMaker());
+
+            StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
+            life.every("staged", StagedSweep.ROUND, sweep::tryRound);
+            life.paced("undone", undone::round);
+            HistoryPeriods periods = new HistoryPeriods(
+                    storage.catalog(),
+                    consensus,
+                    () -> agreement.members().formats().mayPropose(CommandCodec.HISTORY_COMMANDS),
+                    () -> run.config().tuned().retention(),
+                    InstantSource.system(),
+                    run.runningTime()::since);
+            life.paced("history", () -> {
+                periods.round();
+                return history.round();
+            });
+        }
+    }
+}

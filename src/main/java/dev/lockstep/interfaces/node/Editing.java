@@ -1,0 +1,55 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.members.OwnerAgreement;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.history.edit.Edits;
+import dev.lockstep.history.edit.Forgetter;
+import dev.lockstep.history.edit.Uploads;
+import dev.lockstep.history.erase.Eraser;
+import dev.lockstep.history.query.ReadPoint;
+import dev.lockstep.history.rewind.Rewinder;
+import dev.lockstep.interfaces.node.checks.FolderObstacles;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.transfer.ContentSearch;
+import java.util.function.BooleanSupplier;
+
+/// Changes files on request, by proposals that no scan has made.
+public record Editing(
+        Edits edits,
+        Uploads uploads,
+        Rewinder rewinder,
+        Eraser eraser,
+        Forgetter forgetter,
+        OwnerAgreement owners,
+        OwnerConversion conversion) {
+
+    static Editing of(NodeId self, Storage storage, Agreement agreement, Replication replication) {
+        Workspace workspace = storage.stores().index().workspace();
+        Catalog catalog = storage.catalog();
+        ContentStore contents = storage.contents();
+        FolderReplica replica = replication.replica();
+        ContentSearch search = replication.search();
+        ReadPoint readPoint = new ReadPoint(agreement.consensus(), catalog);
+        Edits edits = new Edits(
+                catalog,
+                readPoint,
+                replication.transfer(),
+                search,
+                contents,
+                replica,
+                new FolderObstacles(storage.folder()));
+        BooleanSupplier isLastChangeKnown = () -> agreement.members().formats().mayPropose(CommandCodec.LAST_CHANGE);
+        return new Editing(
+                edits,
+                new Uploads(contents),
+                new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, workspace),
+                new Eraser(self, catalog, agreement.consensus(), agreement.members(), workspace),
+                new Forgetter(catalog, readPoint, replica),
+                new OwnerAgreement(agreement.members(), catalog),
+                new OwnerConversion(catalog, storage.stores().index(), replica));
+    }
+}

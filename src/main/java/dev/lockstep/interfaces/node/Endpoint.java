@@ -1,0 +1,47 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.members.FoundingAnswers;
+import dev.lockstep.cluster.members.Identity;
+import dev.lockstep.cluster.members.LocalStore;
+import dev.lockstep.cluster.members.MemberAddresses;
+import dev.lockstep.cluster.members.setup.Founding;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import java.io.IOException;
+
+/// This node as its peers reach it, and the cluster that it belongs to.
+record Endpoint(
+        Member self,
+        Identity identity,
+        PeerPort port,
+        MemberAddresses addresses,
+        PeerLines lines,
+        FoundingAnswers answers) {
+
+    /// Waits without a time limit for the peers if the cluster has yet to be founded.
+    static Endpoint open(ThisRun run) throws StartRefused, IOException, InterruptedException {
+        NodeConfig config = run.config();
+        LocalStore own = run.own();
+        MemberAddresses addresses = MemberAddresses.open(new DurableFiles(), config.state());
+        Member self = new Member(config.node(), own.id(), config.address());
+        addresses.requireReachable(self);
+        PeerLines lines = NodeLines.real();
+        PeerPort port =
+                run.life().add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), lines));
+        addresses.requireNoOriginal(self, port);
+        FoundingAnswers answers = new FoundingAnswers(config.peers(), own);
+        Identity identity = config.hasKeys() ? own.member() : found(run, port, answers);
+        return new Endpoint(self, identity, port, addresses, lines, answers);
+    }
+
+    private static Identity found(ThisRun run, PeerPort port, FoundingAnswers answers)
+            throws StartRefused, IOException, InterruptedException {
+        port.serve(FoundingAnswers.PREFIX, answers);
+        port.listen();
+        return new Founding(run.config().home(), run.config().peers(), run.own(), port, run.life()::tell).identify();
+    }
+}

@@ -1,0 +1,60 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.members.Departure;
+import dev.lockstep.history.retention.HistoryKeeper;
+import dev.lockstep.history.retention.HolderCount;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.PeerLink;
+import dev.lockstep.replication.transfer.Transfer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Asks the servers which contents they would lack without a voter, and answers that question. Thread-safe.
+public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper)
+        implements Departure.Survey {
+    public static final String WITHOUT = Transfer.PREFIX + "without";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// The answer of a build without this call.
+    private static final String UNKNOWN_CALL = "no such call: " + WITHOUT;
+
+    @Override
+    public Set<NodeId> answering(List<NodeId> voters) {
+        return search.answering(voters);
+    }
+
+    @Override
+    public Optional<Departure.Holdings> without(NodeId leaving, NodeId server) throws InterruptedException {
+        Bytes request = Bytes.utf8(leaving.value());
+        try {
+            Bytes answer = server.equals(self)
+                    ? serve(request)
+                    : Futures.await(link.call(server, WITHOUT, request, TIMEOUT), TIMEOUT);
+            Wire.Holdings one = Messages.decode(Wire.Holdings.parser(), answer);
+            return Optional.of(
+                    new Departure.Holdings(one.getLogIndex(), one.getFew(), one.getLast(), one.getLastFilesList()));
+        } catch (IOException unanswered) {
+            return String.valueOf(unanswered.getMessage()).contains(UNKNOWN_CALL)
+                    ? Optional.empty()
+                    : Optional.of(Departure.Holdings.UNKNOWN);
+        }
+    }
+
+    /// Answers the call [#WITHOUT].
+    public Bytes serve(Bytes request) {
+        HolderCount count = keeper.holdersWithout(new NodeId(request.toUtf8()));
+        return Messages.encode(Wire.Holdings.newBuilder()
+                .setLogIndex(count.logIndex())
+                .setFew(count.few())
+                .setLast(count.leaving().count())
+                .addAllLastFiles(count.leaving().some())
+                .build());
+    }
+}

@@ -1,0 +1,191 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.disk.folder.Durability;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.UniqueMounts;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.NodeHome;
+import dev.lockstep.disk.state.RunRecord;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.replica.recovery.PowerLoss;
+import dev.lockstep.replication.replica.recovery.PreviousRun;
+import dev.lockstep.replication.replica.recovery.SyncPoint;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Maintains the record of this run, from which the next start learns whether writes may have been lost. Called by
+/// a worker of the folder, and at the end by the closing thread.
+public final class LastRun {
+    /// Generous bound for the lag of a file system's clock.
+    private static final long MARGIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final Logger log = LoggerFactory.getLogger(LastRun.class);
+
+    private final NodeHome home;
+    private final DurableFiles files;
+    private final InstantSource clock;
+    /// The last write of the previous run.
+    private final long lastNanos;
+
+    private Optional<PowerLoss> powerLoss;
+    private final boolean wasKilled;
+    private volatile RunRecord record;
+
+    private LastRun(
+            NodeHome home,
+            DurableFiles files,
+            InstantSource clock,
+            RunRecord record,
+            long lastNanos,
+            boolean wasKilled,
+            Optional<PowerLoss> powerLoss) {
+        this.home = home;
+        this.files = files;
+        this.clock = clock;
+        this.record = record;
+        this.lastNanos = lastNanos;
+        this.wasKilled = wasKilled;
+        this.powerLoss = powerLoss;
+    }
+
+    /// Reads the record of the previous run and writes the one of this run durably.
+    static LastRun follow(NodeHome home, Machine machine, DurableFiles files, InstantSource clock) throws IOException {
+        Optional<RunRecord> before = RunRecord.read(home.state());
+        RunRecord now = RunRecord.begun(machine, UniqueMounts::of, home, before);
+        Optional<PowerLoss> loss = Optional.empty();
+        long lastNanos = RunRecord.lastWriteNanos(home.state());
+        long beforeNanos = 0;
+        if (now.isRecovering()) {
+            beforeNanos = lossNanos(machine, before.get(), home, latestNanos(clock, lastNanos), lastNanos);
+            loss = Optional.of(PowerLoss.of(now.syncedIndex(), now.syncedMillis(), beforeNanos));
+            log.atWarn()
+                    .addKeyValue("syncPoint", now.syncedIndex())
+                    .log("the previous run was cut off by a power loss or a disk failure; checking all writes since the"
+                            + " last sync point");
+        }
+        now.write(files, home.state());
+        if (loss.isPresent()) {
+            RunRecord.date(home.state(), beforeNanos);
+        }
+        FailPoint.RUN_RECORDED.reach();
+        boolean wasKilled = before.filter(run -> !run.isClean()).isPresent();
+        return new LastRun(home, files, clock, now, lastNanos, wasKilled, loss);
+    }
+
+    /// The present time. If the clock is behind, a time after the last write of the previous run.
+    private static long latestNanos(InstantSource clock, long lastNanos) {
+        long nowNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
+        return nowNanos > lastNanos ? nowNanos : lastNanos + MARGIN_NANOS;
+    }
+
+    /// The latest time of a loss. Later changes are safe: they were made after the boot, or after a run had
+    /// recorded the loss.
+    private static long lossNanos(Machine machine, RunRecord before, NodeHome home, long nowNanos, long lastNanos)
+            throws IOException {
+        boolean hasBooted = System.getProperty(Machine.BOOT_ID) == null
+                && !before.boot().equals(machine.bootId().orElse(""));
+        if (hasBooted) {
+            // The kernel derives the boot time from the present clock. If that is behind, the boot seems to be
+            // older than files of the previous run.
+            OptionalLong bootNanos = machine.bootNanos();
+            return bootNanos.isPresent() && bootNanos.getAsLong() > lastNanos
+                    ? bootNanos.getAsLong()
+                    : Math.max(nowNanos, lastNanos + MARGIN_NANOS);
+        }
+        return before.isRecovering() ? RunRecord.writtenNanos(home.state()).orElse(nowNanos) : nowNanos;
+    }
+
+    /// Called if the state directory was restored from a backup: every write since its last sync point must be
+    /// checked.
+    void markRestored() throws IOException {
+        record = record.doubted();
+        record.write(files, home.state());
+        long beforeNanos = latestNanos(clock, lastNanos);
+        RunRecord.date(home.state(), beforeNanos);
+        powerLoss = Optional.of(PowerLoss.of(record.syncedIndex(), record.syncedMillis(), beforeNanos));
+    }
+
+    /// Whether a mere kill would let the log win again, also over deletions of users: the recovery from a loss ends
+    /// with a sync point.
+    boolean isRecovering(long handledIndex) {
+        RunRecord now = record;
+        return now.isRecovering() && handledIndex > now.syncedIndex();
+    }
+
+    Optional<PowerLoss> powerLoss() {
+        return powerLoss;
+    }
+
+    /// The facts about the previous run that the replica needs.
+    PreviousRun previousRun() {
+        return new PreviousRun(syncedIndex(), wasKilled, durableNanos(), powerLoss);
+    }
+
+    long syncedIndex() {
+        return record.syncedIndex();
+    }
+
+    /// @return nanoseconds since 1970; earlier writes are durable
+    long durableNanos() {
+        return durableNanos(record);
+    }
+
+    private static long durableNanos(RunRecord record) {
+        return TimeUnit.MILLISECONDS.toNanos(record.syncedMillis()) - MARGIN_NANOS;
+    }
+
+    /// Also drops cached file contents after a loss: the cache may still have bytes that never reached the disk.
+    ///
+    /// @param failed called with the reason if the node has to stop
+    Durability durability(FolderRoot folder, FolderRoot state, Consumer<Throwable> failed) {
+        powerLoss.ifPresent(_ -> {
+            Durability.forgetCached(folder, durableNanos());
+            Durability.forgetCached(state, durableNanos());
+        });
+        return new Durability(List.of(folder, state), System::nanoTime, this::doubt, failed::accept);
+    }
+
+    synchronized void synced(SyncPoint point) {
+        record = record.synced(point.logIndex(), clock.millis() - point.took().toMillis());
+        try {
+            record.write(files, home.state());
+        } catch (IOException failure) {
+            // The previous sync point stays recorded, so a power loss only causes more comparisons.
+            log.atWarn().addKeyValue("cause", failure.toString()).log("the sync point could not be recorded");
+        }
+    }
+
+    /// Makes the next run check every write since the last sync point, because the disks may have lost some.
+    private synchronized void doubt() {
+        record = record.doubted();
+        try {
+            record.write(files, home.state());
+        } catch (IOException failure) {
+            log.atError().addKeyValue("cause", failure.toString()).log("the disk failure could not be recorded");
+        }
+    }
+
+    /// Makes all writes durable and records a clean end. Call this after the folder's loop has ended.
+    synchronized void end(FolderReplica replica) {
+        if (!replica.isRecovered()) {
+            return;
+        }
+        try {
+            replica.syncAtEnd();
+            record = record.ended();
+            record.write(files, home.state());
+        } catch (IOException failure) {
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the final sync failed; the next start will check recent writes");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.members.JoinTerms;
+import dev.lockstep.cluster.members.MemberAddresses;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.cluster.members.Promotion;
+import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.setup.BootstrapAnswers;
+import dev.lockstep.cluster.members.setup.Secret;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Keeps a running node a member: announces its address, gets it its vote, and renews its key. For `lockstep up` it
+/// also invites machines that know the secret, and gives out or takes seats.
+record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
+    /// @return the joining of this node, which is over at once on a founder
+    Promotion begin(Replication replication, HolderSurvey holders) throws IOException {
+        NodeConfig config = run.config();
+        Lifecycle life = run.life();
+        JoinTerms terms = run.terms();
+        Member self = endpoint.self();
+        if (config.hasKeys()) {
+            config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
+            // Readers learn the addresses of each other from the voters.
+            PeerQuestions questions = agreement.questions();
+            Supplier<List<NodeId>> told =
+                    terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
+            MemberAddresses.Audience audience = new MemberAddresses.Audience(
+                    told,
+                    questions,
+                    endpoint.port(),
+                    () -> agreement.consensus().status().hasQuorum());
+            life.paced("addresses", endpoint.addresses().announce(self, replication.start(), audience, life::fail));
+        }
+        JoiningFolder folder = new JoiningFolder(
+                terms.precedence(),
+                replication.catchUp()::logIndex,
+                replication.replica(),
+                () -> terms.joined(config.home()));
+        Promotion promotion =
+                new Promotion(self, terms.duty(), agreement.consensus(), endpoint.port(), known(), folder, life::tell);
+        if (endpoint.identity().isJoiner()) {
+            life.paced("promotion", promotion::round);
+        }
+        life.paced("renewal", () -> agreement.members().renewal().round(holders));
+        life.paced(
+                "seat", seat(new BootstrapAnswers(self, endpoint.identity(), agreement.members(), holders), promotion));
+        return promotion;
+    }
+
+    /// Members that a joining node can call.
+    private List<Target> known() {
+        return run.config().hasKeys()
+                ? endpoint.identity().members().stream().map(Target::of).toList()
+                : run.config().peers().addresses().entrySet().stream()
+                        .filter(peer -> !peer.getKey().equals(run.node()))
+                        .map(peer -> Target.at(peer.getValue()))
+                        .toList();
+    }
+
+    /// @return the loop that waits for a seat; it ends at once on a node that takes none
+    private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
+        NodeConfig config = run.config();
+        PeerPort port = endpoint.port();
+        Seats seats = new Seats(endpoint.self(), agreement.consensus(), port);
+        if (config.hasKeys()) {
+
+            port.serve(BootstrapAnswers.PREFIX, answers.service(config.secret(), port));
+            port.serve(Seats.ASK, (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
+        }
+        if (config.secret().isEmpty() || run.terms().duty() != JoinTerms.Duty.WRITING_READER) {
+            return Optional::empty;
+        }
+        Seats.Applicant applicant = new Seats.Applicant() {
+            @Override
+            public boolean hasJoined() {
+                return promotion.hasJoined();
+            }
+
+            @Override
+            public void seated() throws IOException {
+                JoinTerms.USUAL.write(config.home());
+            }
+        };
+        return () -> seats.round(applicant);
+    }
+}

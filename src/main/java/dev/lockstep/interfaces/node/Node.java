@@ -1,0 +1,416 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Build;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Applied;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.ConsensusStatus;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.RemovedFromCluster;
+import dev.lockstep.cluster.members.Members;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.cluster.members.Promotion;
+import dev.lockstep.disk.state.Machine;
+import dev.lockstep.disk.state.Places;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.history.edit.CopyRemoval;
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.interfaces.node.checks.FolderAccess;
+import dev.lockstep.interfaces.node.checks.IgnoreCheck;
+import dev.lockstep.interfaces.node.checks.LeaseRight;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.node.status.CatchUpProgress;
+import dev.lockstep.interfaces.node.status.CatchUpStatus;
+import dev.lockstep.interfaces.node.status.HistoryStatus;
+import dev.lockstep.interfaces.node.status.HolderStatus;
+import dev.lockstep.interfaces.node.status.LoosePlace;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.OwnPlace;
+import dev.lockstep.interfaces.node.status.Readiness;
+import dev.lockstep.interfaces.node.status.StageTime;
+import dev.lockstep.interfaces.node.status.StateUse;
+import dev.lockstep.replication.replica.FolderReplica;
+import dev.lockstep.replication.replica.ReplicaStatus;
+import dev.lockstep.replication.transfer.Receiving;
+import dev.lockstep.replication.watch.WatchState;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A running node: starts its subsystems, each from those before it, and stops them. Thread-safe.
+public final class Node implements AutoCloseable {
+
+    private final long startedMillis = System.currentTimeMillis();
+    private final ThisRun run;
+    private final Endpoint endpoint;
+    private final Storage storage;
+    private final Agreement agreement;
+    private final Replication replication;
+    private final Queries queries;
+    private final Editing editing;
+    private final ContentUpkeep upkeep;
+    private final Verification verification;
+    private final Promotion promotion;
+
+    private final NodeConfig config;
+    private final Consensus consensus;
+    private final FolderReplica replica;
+    private final FolderAccess folderAccess;
+    private final IgnoreCheck ignoreCheck;
+    private final Readiness readiness = new Readiness(System::nanoTime);
+    private final FolderCatchUp catchUp;
+    private final CatchUpProgress progress = new CatchUpProgress(System::nanoTime);
+    /// See [LeaseRight#lack].
+    private final Optional<String> noLeases;
+
+    /// Starts a node and returns when it takes part in the cluster. Waits without a time limit for its peers to
+    /// found one.
+    ///
+    /// @param tell   prints a line on the terminal
+    /// @param failed called with the cause when the process must end
+    /// @throws StartRefused with the cause and the remedy in one line
+    public static Node start(NodeConfig config, Consumer<String> tell, Consumer<Throwable> failed)
+            throws StartRefused, IOException, InterruptedException {
+        Lifecycle life = new Lifecycle(tell, failed);
+        try {
+            return new Node(ThisRun.begin(config, life));
+        } catch (StartRefused | IOException | InterruptedException | RuntimeException | Error failure) {
+            life.close();
+            throw failure;
+        }
+    }
+
+    private Node(ThisRun run) throws StartRefused, IOException, InterruptedException {
+        Lifecycle life = run.life();
+        CopyRemoval copyRemoval = new CopyRemoval();
+        this.run = run;
+        this.config = run.config();
+        this.endpoint = Endpoint.open(run);
+        this.storage = Storage.open(run, endpoint.identity());
+        this.agreement = Agreement.start(run, endpoint, storage, copyRemoval::passed);
+        this.consensus = agreement.consensus();
+        this.replication = Replication.open(run, endpoint, storage, agreement);
+        this.replica = replication.replica();
+        this.catchUp = new FolderCatchUp(replication.catchUp()::logIndex, agreement.driver()::installedIndex, replica);
+        this.queries = Queries.of(storage, agreement, replication);
+        this.editing = Editing.of(run.node(), storage, agreement, replication);
+        this.upkeep = ContentUpkeep.open(run, endpoint, storage, agreement, replication);
+        this.folderAccess = life.add(new FolderAccess(config.folder(), storage.catalog()));
+        this.ignoreCheck = new IgnoreCheck(storage.folder(), storage.catalog());
+        this.verification = new Verification(run, endpoint, storage, agreement, replication, ignoreCheck);
+        this.noLeases =
+                isWitness() ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder());
+        noLeases.ifPresent(why -> life.tell("warning: " + why));
+
+        replication.begin(run, storage, agreement.driver());
+        if (!isWitness()) {
+            life.add(copyRemoval).start(storage.catalog(), consensus, replica);
+            life.every("equal-copies", CopyRemoval.REVIEW_EVERY, copyRemoval::review);
+        }
+        upkeep.begin(run, endpoint.self(), storage, agreement, replication);
+        verification.begin(run, agreement.withWitness());
+        endpoint.answers().running(members());
+        if (config.asksForOwnerNumbers()) {
+            life.paced("owners", editing.owners().asking(life::tell));
+        }
+        life.paced("catch-up", editing.owners().first(replication.catchUp()::round));
+        this.promotion = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
+    }
+
+    /// Ends the node because of a failure in a part beside it, such as the API.
+    public void fail(Throwable cause) {
+        run.life().fail(cause);
+    }
+
+    /// Whether a node has failed because its cluster removed it. Its disk is well, so it can be closed in order.
+    public static boolean isRemoval(Throwable cause) {
+        return cause instanceof RemovedFromCluster;
+    }
+
+    public NodeId id() {
+        return config.node();
+    }
+
+    public Members members() {
+        return agreement.members();
+    }
+
+    /// Whether this node is a voter.
+    public boolean isVoter() {
+        return members().list().stream().anyMatch(member -> member.node().equals(config.node()));
+    }
+
+    public boolean hasJoined() {
+        return promotion.hasJoined();
+    }
+
+    public HolderSurvey holders() {
+        return upkeep.holders();
+    }
+
+    public Verification verification() {
+        return verification;
+    }
+
+    public Queries queries() {
+        return queries;
+    }
+
+    public Editing editing() {
+        return editing;
+    }
+
+    // --- calls between members ---
+
+    public NodeLines lines() {
+        return replication.lines();
+    }
+
+    public PeerQuestions questions() {
+        return agreement.questions();
+    }
+
+    /// Answers the calls of other members whose method begins with `prefix`.
+    public void serve(String prefix, PeerCalls.Service service) {
+        endpoint.port().serve(prefix, service);
+    }
+
+    // --- state ---
+
+    /// Reads the current catalog; see [Catalog#walk].
+    public <T extends @Nullable Object> T read(Function<Catalog.View, T> reader) {
+        return storage.catalog().walk(reader);
+    }
+
+    /// @param listener receives each commit on the applying thread; must not block
+    public void listens(Consumer<Applied> listener) {
+        agreement.driver().listens(listener);
+    }
+
+    /// Proposes the deletions that were halted, after an administrator has confirmed them.
+    public void resumeDeletions() throws IOException {
+        if (status().olderFolder()) {
+            throw new IOException("the folder of " + id() + " was restored to an older state: choose between"
+                    + " lockstep resume --restore and lockstep resume --rollback");
+        }
+        replica.repairs().resumeDeletions();
+    }
+
+    /// Gives all nodes the files of this folder, which is older than its index.
+    public void rollBack() throws IOException {
+        if (!status().olderFolder()) {
+            throw new IOException("the folder of " + id()
+                    + " is not older than the cluster; to go back in time, use lockstep rewind");
+        }
+        replica.repairs().rollBack();
+    }
+
+    /// Places the files again whose deletion was halted, and brings an older folder up to date.
+    public void restoreMissing() throws IOException {
+        NodeStatus status = status();
+        if (status.missing() == 0 && !status.olderFolder()) {
+            throw new IOException(
+                    id() + " has halted no deletions of missing files; lockstep status says what it needs");
+        }
+        replica.repairs().restoreMissing();
+    }
+
+    /// Takes the disk that is now mounted at a directory, or the bare directory, in place of the one before.
+    public void acceptDisk(RelativePath directory) {
+        replica.repairs().acceptDisk(directory);
+    }
+
+    /// See [Readiness] and [FolderCatchUp].
+    ///
+    /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
+    public boolean isReady() {
+        ConsensusStatus status = consensus.status();
+        return replica.isRepaired()
+                && !run.lastRun().isRecovering(replica.handledIndex())
+                && readiness.isReady(
+                        catchUp.isDone(),
+                        status.hasQuorum() && status.leader() != null,
+                        members().list().size() == 2 && isVoter());
+    }
+
+    public boolean hasQuorum() {
+        return consensus.status().hasQuorum();
+    }
+
+    /// Whether this node votes without having the folder.
+    public boolean isWitness() {
+        return run.terms().isWitness();
+    }
+
+    /// Why no file can be changed through this node; empty if it can.
+    public Optional<String> refusal() {
+        return run.terms().refusal(config.node());
+    }
+
+    public NodeConfig config() {
+        return config;
+    }
+
+    public List<StateUse> stateUse() throws IOException {
+        return StateUse.of(config.state(), config.folder());
+    }
+
+    /// The address at which peers reach this node.
+    public Address address() {
+        return config.address();
+    }
+
+    public void announceApi(Address api) throws IOException {
+        run.directory().announceApi(api.toString());
+    }
+
+    public FolderAccess folderAccess() {
+        return folderAccess;
+    }
+
+    public IgnoreCheck ignoreCheck() {
+        return ignoreCheck;
+    }
+
+    /// See [dev.lockstep.replication.replica.core.LongestTask].
+    public Duration longestTask() {
+        return replica.times().longestTask().get();
+    }
+
+    /// How often contents had to travel in calls because a stream could not be opened or broke.
+    public long streamFallbacks() {
+        return replication.transfer().streamFallbacks();
+    }
+
+    public List<StageTime> stageTimes() {
+        return replica.times().all().stream().map(StageTime::of).toList();
+    }
+
+    public NodeStatus status() {
+        ConsensusStatus log = consensus.status();
+        ReplicaStatus folder = FolderCatchUp.await(replica.status());
+        WatchState watch = replication.watch().state();
+        List<Places.Mount> places = Places.ofMachine().of(config.folder());
+
+        return new NodeStatus(
+                config.node().value(),
+                Build.VERSION,
+                Build.COMMIT.isEmpty() ? null : Build.COMMIT,
+                startedMillis,
+                log.role().name().toLowerCase(Locale.ROOT),
+                log.leader() == null ? null : log.leader().value(),
+                log.term(),
+                log.commitIndex(),
+                log.appliedIndex(),
+                folder.placedIndex(),
+                log.snapshotIndex(),
+                folder.pending(),
+                folder.pendingPaths().stream().map(RelativePath::toString).toList(),
+                PathProblem.of(folder.waiting()),
+                folder.isFindingMore(),
+                folder.toPlace(),
+                folder.placedEntries(),
+                PathProblem.of(folder.unplaceable()),
+                PathProblem.of(folder.noRoom()),
+                PathProblem.of(folder.unreadable()),
+                PathProblem.of(folder.changing()),
+                ignoreCheck.after(PathProblem.of(folder.unsupported())),
+                folder.ownersUnset(),
+                places.stream().map(OwnPlace::of).toList(),
+                LoosePlace.of(places),
+                noLeases.orElse(null),
+                endpoint.port().misfits(),
+                storage.catalog().read(view -> view.conflictCopyCount()),
+                folder.entries(),
+                storage.catalog().read(view -> view.fileBytes()),
+                watch.isOk() ? "ok" : "degraded",
+                watch.degraded(),
+                watch.directories(),
+                folder.deletionsHalted(),
+                folder.missing(),
+                folder.isOlder(),
+                log.hasQuorum(),
+                isInSync(log, folder),
+                isWitness() || catchUp.hasFiles() ? null : progress(folder),
+                config.folder().toString(),
+                diskBytes(FileStore::getTotalSpace),
+                diskBytes(FileStore::getUsableSpace),
+                upkeep.history().bytes(),
+                HistoryStatus.of(upkeep.history().reach(), editing.eraser().unfinished()),
+                isWitness()
+                        ? HolderStatus.OF_WITNESS
+                        : HolderStatus.of(upkeep.history().holders()),
+                upkeep.undone().status(),
+                ProcessHandle.current().pid(),
+                replication.transfer().receiving().stream()
+                        .map(NodeStatus.Incoming::of)
+                        .toList(),
+                peers(log),
+                verification.selfCheck());
+    }
+
+    private boolean isInSync(ConsensusStatus log, ReplicaStatus folder) {
+        return replication.catchUp().isDone()
+                && folder.isSettled()
+                && log.hasQuorum()
+                && folder.handledIndex() >= log.appliedIndex()
+                && log.appliedIndex() >= log.commitIndex();
+    }
+
+    private CatchUpStatus progress(ReplicaStatus folder) {
+        long receivedBytes = replication.transfer().receiving().stream()
+                .mapToLong(Receiving::receivedBytes)
+                .sum();
+        return progress.of(
+                storage.catalog().read(view -> new CatchUpProgress.Totals(view.entries(), view.fileBytes())),
+                new CatchUpProgress.Totals(
+                        folder.entries(), storage.stores().index().fileBytes() + receivedBytes),
+                folder.toPlace());
+    }
+
+    @FunctionalInterface
+    private interface Measure {
+        long of(FileStore disk) throws IOException;
+    }
+
+    private long diskBytes(Measure room) {
+        try {
+            return room.of(Files.getFileStore(config.folder()));
+        } catch (IOException unknown) {
+            return -1;
+        }
+    }
+
+    private List<NodeStatus.PeerStatus> peers(ConsensusStatus log) {
+        List<NodeStatus.PeerStatus> peers = new ArrayList<>();
+        for (Member member : consensus.members().voters()) {
+            log.peers().stream()
+                    .filter(peer -> peer.node().equals(member.node()))
+                    .findFirst()
+                    .ifPresent(peer -> peers.add(new NodeStatus.PeerStatus(
+                            member.node().value(),
+                            member.address().toString(),
+                            peer.matchIndex(),
+                            peer.matchIndex() < 0 ? -1 : Math.max(0, log.commitIndex() - peer.matchIndex()),
+                            peer.silentMillis())));
+        }
+        return peers;
+    }
+
+    @Override
+    public void close() {
+        run.life().close();
+    }
+}

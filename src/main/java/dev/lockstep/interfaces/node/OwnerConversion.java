@@ -1,0 +1,100 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.replica.FolderReplica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Gives the entries from before the agreement on numbers the owners and bits that they have on this node. Any thread.
+public final class OwnerConversion {
+    private static final int PAGE = 256;
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final FolderReplica replica;
+    private final Owners owners;
+
+    /// @param converted entries that were changed
+    /// @param left      entries that stay as they are: this node lacks their owner, or they are being changed
+    public record Counts(long converted, long left) {}
+
+    OwnerConversion(Catalog catalog, FolderIndex index, FolderReplica replica) {
+        this.catalog = catalog;
+        this.index = index;
+        this.replica = replica;
+        this.owners = new Owners(System::nanoTime, catalog::hasOwnerNumbers);
+    }
+
+    /// Call this once the cluster has agreed.
+    ///
+    /// @throws IOException if the cluster does not decide in time; it is safe to retry
+    public Counts run() throws IOException, InterruptedException {
+        Deque<EntryId> directories = new ArrayDeque<>(List.of(EntryId.ROOT));
+        long converted = 0;
+        long left = 0;
+        while (!directories.isEmpty()) {
+            EntryId directory = directories.removeLast();
+            List<Entry> page = catalog.read(view -> view.children(directory, PAGE));
+            while (!page.isEmpty()) {
+                List<CompletableFuture<Boolean>> results = new ArrayList<>();
+                for (Entry entry : page) {
+                    convert(entry).ifPresent(results::add);
+                    if (entry.content().isDirectory()) {
+                        directories.add(entry.id());
+                    }
+                }
+                long accepted = accepted(results);
+                converted += accepted;
+                left += results.size() - accepted;
+                Entry last = page.getLast();
+                page = catalog.read(view -> view.children(directory, last.name(), PAGE));
+            }
+        }
+        return new Counts(converted, left);
+    }
+
+    /// @return whether the change was accepted; empty if the entry needs none
+    private Optional<CompletableFuture<Boolean>> convert(Entry entry) {
+        IndexRecord record = index.main(entry.id());
+        RelativePath path = record == null ? null : index.path(record);
+        Attributes agreed = entry.attributes();
+        Optional<Attributes> numbers = record != null && record.attributes().equals(agreed)
+                ? owners.inNumbers(agreed, record.stamp())
+                : Optional.empty();
+        if (numbers.isEmpty() || path == null) {
+            return Owners.hasNumbersOnly(agreed)
+                    ? Optional.empty()
+                    : Optional.of(CompletableFuture.completedFuture(false));
+        }
+        return numbers.filter(wanted -> !wanted.equals(agreed))
+                .map(wanted -> Change.SetAttributes.between(entry.id(), agreed, wanted))
+                .map(change -> replica.propose(List.of(path), change, Optional.empty(), "")
+                        .thenApply(outcome -> outcome.orElse(null) instanceof Outcome.Accepted));
+    }
+
+    private static long accepted(List<CompletableFuture<Boolean>> results) throws IOException, InterruptedException {
+        try {
+            Futures.await(CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)), PAGE_TIMEOUT);
+        } catch (IOException undecided) {
+            throw new IOException("not all entries are converted: the cluster did not decide; repeat it", undecided);
+        }
+        return results.stream().filter(CompletableFuture::join).count();
+    }
+}

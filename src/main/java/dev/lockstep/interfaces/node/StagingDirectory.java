@@ -1,0 +1,76 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.MovedContents;
+import dev.lockstep.disk.content.StagedName;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.RenameSupport;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.replication.watch.Echo;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The directory that contains a node's staged and historic files. They are renamed into and out of the folder, so
+/// it is the state directory if that works, else the directory [FolderRoot#HIDDEN] in the folder.
+///
+/// @param root the state directory or the folder
+record StagingDirectory(FolderRoot root, RelativePath directory) {
+    /// Chooses the directory. One that is in use stays the same, unless no file can be renamed from there: then its
+    /// files can be moved by [#takeFrom].
+    ///
+    /// @throws StartRefused if the files have to be moved from another disk, which may take long
+    static StagingDirectory of(NodeConfig config, FolderRoot folder, FolderRoot home) throws IOException, StartRefused {
+        StagingDirectory inFolder = new StagingDirectory(folder, FolderRoot.HIDDEN);
+        Stamp hidden = folder.stat(FolderRoot.HIDDEN);
+        if (hidden != null && hidden.kind() == Kind.DIRECTORY) {
+            return inFolder;
+        }
+        boolean isUsed = home.stat(ContentStore.STAGED) != null;
+        RenameSupport support = RenameSupport.of(home, isUsed ? ContentStore.STAGED : RelativePath.ROOT, folder);
+        if (isUsed && support == RenameSupport.OTHER_DEVICE) {
+            throw new StartRefused("the folder " + config.folder() + " was moved to another file system than its state "
+                    + config.state() + ": move what belongs beside the files: "
+                    + FolderMarker.moveIn(config.folder(), config.state()));
+        }
+        return support.isPossible() ? new StagingDirectory(home, RelativePath.ROOT) : inFolder;
+    }
+
+    RelativePath staged() {
+        return directory.child(ContentStore.STAGED.name());
+    }
+
+    RelativePath historic() {
+        return directory.child(ContentStore.HISTORY.name());
+    }
+
+    List<RelativePath> directories() {
+        return List.of(directory, staged(), historic());
+    }
+
+    /// Moves the files here that an earlier start has put into the state directory.
+    void takeFrom(FolderRoot home) throws IOException {
+        if (!root.equals(home)) {
+            MovedContents.move(home, ContentStore.STAGED, root, staged());
+            MovedContents.move(home, ContentStore.HISTORY, root, historic());
+        }
+    }
+
+    /// Says so if the file system of the folder lacks the renames that other programs do not notice.
+    void tellWeakness(FolderRoot folder, Consumer<String> tell) throws IOException {
+        if (RenameSupport.of(root, staged(), folder) == RenameSupport.PLAIN) {
+            tell.accept("the file system of " + folder.location() + " cannot exchange two names: a file that another"
+                    + " node has changed is missing for a moment while it is replaced");
+        }
+    }
+
+    Echo echo() {
+        return new Echo(
+                root.location().resolve(staged().toString()), StagedName::isOfNewEntry, StagedName::isOfDeletedEntry);
+    }
+}

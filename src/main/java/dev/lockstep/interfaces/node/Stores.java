@@ -1,0 +1,106 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.rocksdb.DamagedCatalog;
+import dev.lockstep.cluster.catalog.rocksdb.RocksStore;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.rocksdb.DamagedIndex;
+import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
+import dev.lockstep.disk.state.StateDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Opens a node's catalog and folder index. Both can be rebuilt: the catalog from the last snapshot and the log,
+/// the index from the folder and the catalog. A damaged store is moved aside and never used.
+record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<String> tell) {
+    private static final String ASIDE = ".damaged";
+
+    /// @throws IOException if not even a new catalog can be opened
+    Catalog catalog() throws IOException {
+        Path path = directory.part("catalog");
+        try {
+            return new Catalog(RocksStore.open(path, isAfterPowerLoss));
+        } catch (DamagedCatalog damaged) {
+            putAside(path, aside(path));
+            tell.accept("the catalog is damaged (" + damaged.getMessage()
+                    + "): it is made anew from the log; the old one" + " is " + aside(path));
+            return new Catalog(RocksStore.open(path));
+        }
+    }
+
+    /// After a rebuild, files that were changed while the node was down become conflict copies, and deleted ones
+    /// return.
+    RocksIndexStore index(FolderRoot folder) throws IOException {
+        Path path = directory.part("index");
+        Path first = directory.part("index.first");
+        if (Files.exists(first)) {
+            // The process ended while the old records were being copied: start again.
+            remove(path);
+            Files.move(first, path, StandardCopyOption.ATOMIC_MOVE);
+        }
+        if (StateDirectory.hasRun(directory.path()) && isEmpty(path)) {
+            tell.accept("the folder index is missing: it is made anew from the folder");
+        }
+        RocksIndexStore opened;
+        try {
+            opened = isAfterPowerLoss ? RocksIndexStore.openAfterPowerLoss(path) : RocksIndexStore.open(path);
+        } catch (DamagedIndex damaged) {
+            putAside(path, aside(path));
+            tell.accept("the folder index is damaged (" + damaged.getMessage()
+                    + "): it is made anew from the folder; the" + " old one is " + aside(path));
+            return RocksIndexStore.open(path);
+        }
+        if (!FirstIndex.isIn(opened)) {
+            return opened;
+        }
+        opened.close();
+        putAside(path, first);
+        return copied(first, folder, path);
+    }
+
+    private RocksIndexStore copied(Path first, FolderRoot folder, Path path) throws IOException {
+        RocksIndexStore store = RocksIndexStore.open(path);
+        try (RocksIndexStore old = RocksIndexStore.open(first);
+                FolderIndex index = new FolderIndex(store)) {
+            FirstIndex.copy(old, folder, index);
+        }
+        store.flush();
+        // Otherwise the next start would copy the records of a partly deleted index.
+        remove(aside(path));
+        Files.move(first, aside(path), StandardCopyOption.ATOMIC_MOVE);
+        remove(aside(path));
+        return store;
+    }
+
+    private static boolean isEmpty(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.findAny().isEmpty();
+        }
+    }
+
+    private static Path aside(Path path) {
+        return path.resolveSibling(path.getFileName() + ASIDE);
+    }
+
+    private static void putAside(Path path, Path aside) throws IOException {
+        remove(aside);
+        Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
+        Files.createDirectory(path);
+    }
+
+    private static void remove(Path tree) throws IOException {
+        if (Files.exists(tree)) {
+            try (Stream<Path> all = Files.walk(tree)) {
+                for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(one);
+                }
+            }
+        }
+    }
+}

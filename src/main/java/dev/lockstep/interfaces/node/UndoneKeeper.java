@@ -1,0 +1,169 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.disk.content.UndoneFiles;
+import dev.lockstep.disk.content.UndoneUse;
+import dev.lockstep.disk.state.RunningTime;
+import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.node.status.UndoneStatus;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Maintains the copies of undone files in the background: counts them, prunes them if a setting says so, fetches the
+/// bases that they lack, and logs summaries. One thread runs the rounds.
+final class UndoneKeeper {
+    /// Above these bounds the node warns. It removes nothing because of them.
+    static final long BYTES_MAX = 1L << 30;
+
+    static final long FILES_MAX = 100_000;
+
+    private static final Duration PAUSE = Duration.ofSeconds(10);
+    /// The pause is at least so many times as long as the round before it.
+    private static final int PAUSE_FACTOR = 200;
+
+    private static final Duration SUMMARY_EVERY = Duration.ofMinutes(10);
+    private static final int ASKED_MAX = 10_000;
+    private static final Logger log = LoggerFactory.getLogger(UndoneKeeper.class);
+
+    private final UndoneFiles undone;
+    private final Path directory;
+    private final Supplier<Duration> ageMax;
+    private final LongFunction<Duration> age;
+    private final Fetcher bases;
+    private final LongSupplier clock;
+
+    /// Each base is fetched once in a run. The history may prune it later like any other old version.
+    private final Set<Content.File> asked = new HashSet<>();
+    /// In the last round. A base also lacks for a moment while its file is placed again.
+    private Set<Content.File> lacking = Set.of();
+
+    private long loggedChanges;
+    private long summaryAtNanos;
+    private boolean wasLarge;
+    private boolean hasFailed;
+
+    /// Copies a content from the servers into this node's history.
+    @FunctionalInterface
+    interface Fetcher {
+        /// @return false if a later attempt may succeed
+        boolean fetch(Content.File content) throws IOException;
+    }
+
+    /// @param ageMax of the copies; zero keeps them for ever
+    /// @param age    how long ago a time of the file system was, in nanoseconds since 1970
+    /// @param clock  monotonic, nanoseconds
+    UndoneKeeper(
+            UndoneFiles undone,
+            Path directory,
+            Supplier<Duration> ageMax,
+            LongFunction<Duration> age,
+            Fetcher bases,
+            LongSupplier clock) {
+        this.undone = undone;
+        this.directory = directory;
+        this.ageMax = ageMax;
+        this.age = age;
+        this.bases = bases;
+        this.clock = clock;
+        this.summaryAtNanos = clock.getAsLong();
+    }
+
+    static UndoneKeeper of(NodeConfig config, UndoneFiles undone, RunningTime time, ContentSearch search) {
+        Fetcher bases = base -> {
+            Holders holders = search.holders(List.of(base.digest()));
+            return holders.isGone(base.digest()) || search.copyToHistory(base, holders.of(base.digest()));
+        };
+        return new UndoneKeeper(
+                undone, config.undone(), () -> config.tuned().undoneAge(), time::since, bases, System::nanoTime);
+    }
+
+    /// Any thread.
+    UndoneStatus status() {
+        UndoneUse.UndoneChanges changes = undone.use().changes();
+        UndoneUse.Size size = undone.use().size();
+        return new UndoneStatus(
+                changes.count(),
+                Objects.toString(changes.lastWritten(), null),
+                size.files(),
+                size.bytes(),
+                undone.unsent().count(),
+                size.bytes() > BYTES_MAX || size.files() > FILES_MAX,
+                directory.toString());
+    }
+
+    /// @return the pause before the next round
+    Optional<Duration> round() {
+        long beganNanos = clock.getAsLong();
+        Duration pause = PAUSE;
+        try {
+            prune();
+            Set<Content.File> before = lacking;
+            lacking = undone.use().review(base -> !asked.contains(base));
+            pause = Duration.ofNanos(Math.max(PAUSE.toNanos(), PAUSE_FACTOR * (clock.getAsLong() - beganNanos)));
+            fetch(lacking.stream().filter(before::contains).toList());
+            hasFailed = false;
+        } catch (IOException failure) {
+            if (!hasFailed) {
+                log.atWarn().addKeyValue("cause", failure.toString()).log("checking the copies of undone files failed");
+            }
+            hasFailed = true;
+        }
+        summarize(status());
+        return Optional.of(pause);
+    }
+
+    private void prune() throws IOException {
+        Duration limit = ageMax.get();
+        long removed = undone.use()
+                .measure(writtenNanos ->
+                        !limit.isZero() && age.apply(writtenNanos).compareTo(limit) > 0);
+        if (removed > 0) {
+            log.atDebug().addKeyValue("files", removed).log("copies of undone files pruned");
+        }
+    }
+
+    private void fetch(List<Content.File> contents) throws IOException {
+        if (asked.size() > ASKED_MAX) {
+            asked.clear();
+        }
+        for (Content.File base : contents) {
+            if (!bases.fetch(base)) {
+                return;
+            }
+            asked.add(base);
+        }
+    }
+
+    private void summarize(UndoneStatus now) {
+        if (now.changes() > loggedChanges && clock.getAsLong() - summaryAtNanos >= 0) {
+            log.atWarn()
+                    .addKeyValue("changes", now.changes() - loggedChanges)
+                    .addKeyValue("lastWritten", Objects.requireNonNullElse(now.lastWritten(), ""))
+                    .addKeyValue("copies", directory)
+                    .log("changes in this folder were undone");
+            loggedChanges = now.changes();
+            summaryAtNanos = clock.getAsLong() + SUMMARY_EVERY.toNanos();
+        }
+        if (now.isLarge() && !wasLarge) {
+            log.atError()
+                    .addKeyValue("files", now.files())
+                    .addKeyValue("bytes", now.bytes())
+                    .addKeyValue("copies", directory)
+                    .log("copies of undone files take much room; delete them, or set undone-age");
+        }
+        wasLarge = now.isLarge();
+    }
+}

@@ -1,0 +1,122 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.members.Members;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.history.verify.Barrier;
+import dev.lockstep.history.verify.CatalogComparison;
+import dev.lockstep.history.verify.DeepVerify;
+import dev.lockstep.history.verify.FolderAudit;
+import dev.lockstep.history.verify.FolderComparison;
+import dev.lockstep.history.verify.Gathering;
+import dev.lockstep.history.verify.Scrub;
+import dev.lockstep.history.verify.SelfCheck;
+import dev.lockstep.interfaces.node.checks.IgnoreCheck;
+import dev.lockstep.interfaces.node.status.EditTrace;
+import dev.lockstep.interfaces.node.status.PathReport;
+import dev.lockstep.replication.replica.FolderReplica;
+import java.io.IOException;
+import java.time.InstantSource;
+
+/// Waits for the folders of all nodes and compares them: on request, and by itself in the background.
+public final class Verification {
+    private static final String PREFIX = "verify.";
+
+    private final Barrier barrier;
+    private final FolderComparison folders;
+    private final DeepVerify deepVerify;
+    private final CatalogComparison catalogs;
+    private final EditTrace trace;
+    private final PathReport paths;
+    private final OwnChecks own;
+
+    Verification(
+            ThisRun run,
+            Endpoint endpoint,
+            Storage storage,
+            Agreement agreement,
+            Replication replication,
+            IgnoreCheck rules) {
+        FolderReplica replica = replication.replica();
+        FolderIndex index = storage.stores().index();
+        Members members = agreement.members();
+        PeerQuestions questions = agreement.questions();
+        PeerQuestions withFolder =
+                new PeerQuestions(endpoint.self(), endpoint.port(), members::withFolder, members::all);
+        Scrub scrub = run.life().add(new Scrub(index, storage.folder(), replica.repairs()::replaceDamaged));
+        FolderAudit audit = new FolderAudit(run.node(), storage.catalog(), index, storage.folder());
+        this.barrier = new Barrier(
+                run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
+        this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
+        this.folders = new FolderComparison(
+                barrier,
+                run.terms().isWitness() ? audit::catalogOnly : audit::tree,
+                () -> storage.catalog().read(Catalog.View::entries),
+                deepVerify,
+                questions);
+        this.catalogs = agreement.comparison();
+        this.trace = new EditTrace(run.node(), replica, questions, InstantSource.system());
+        this.paths = new PathReport(
+                run.node(),
+                storage.folder(),
+                replica,
+                withFolder,
+                new PathReport.Surroundings(
+                        rules, () -> agreement.consensus().status().hasQuorum(), replication.transfer()::receiving));
+        this.own = new OwnChecks(
+                run,
+                storage.stores(),
+                replica,
+                audit,
+                () -> !replication.transfer().receiving().isEmpty());
+        endpoint.port().serve(PREFIX, (_, method, request) -> serve(method, request));
+    }
+
+    void begin(ThisRun run, PeerQuestions peers) {
+        Lifecycle life = run.life();
+        if (!run.terms().isWitness()) {
+            life.add(own).start(life::fail);
+        }
+        life.every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> catalogs.compare(peers, life::fail));
+    }
+
+    private Bytes serve(String method, Bytes request) throws IOException {
+        try {
+            return switch (method) {
+                case Barrier.PLACED -> barrier.placed(request);
+                case Gathering.COMMITTED -> barrier.gathering().committed(request);
+                case DeepVerify.DEEP -> deepVerify.serve(request);
+                case CatalogComparison.DIGESTS -> catalogs.encode();
+                case EditTrace.TRACE -> trace.answer(request);
+                case PathReport.STATE -> paths.answer(request);
+                case FolderComparison.TREE -> folders.tree(request);
+                default -> throw new IOException("no such call: " + method);
+            };
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("stopping", interrupted);
+        }
+    }
+
+    public Barrier barrier() {
+        return barrier;
+    }
+
+    public FolderComparison folders() {
+        return folders;
+    }
+
+    public PathReport paths() {
+        return paths;
+    }
+
+    public EditTrace trace() {
+        return trace;
+    }
+
+    SelfCheck.State selfCheck() {
+        return own.state();
+    }
+}

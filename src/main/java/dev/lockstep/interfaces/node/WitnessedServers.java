@@ -1,0 +1,58 @@
+package dev.lockstep.interfaces.node;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.history.retention.WitnessStore;
+import dev.lockstep.history.verify.Barrier;
+import dev.lockstep.replication.transfer.ContentSearch;
+import dev.lockstep.replication.transfer.Holders;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The servers, as a witness asks them.
+///
+/// @param questions reach the servers only
+record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog)
+        implements WitnessStore.Servers {
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    @Override
+    public Set<Digest> everywhere(List<Digest> contents) throws IOException {
+        Holders holders = search.holders(contents);
+        List<NodeId> servers = questions.addressees();
+        return contents.stream()
+                .filter(content -> holders.of(content).containsAll(servers))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<Digest> claimed(List<Digest> contents) {
+        return search.claimants(contents).byContent().keySet();
+    }
+
+    @Override
+    public boolean lackNothing() throws InterruptedException {
+        return havePlaced(catalog.appliedIndex());
+    }
+
+    @Override
+    public boolean areAnswering() throws InterruptedException {
+        return havePlaced(0);
+    }
+
+    /// False with a single server: then the witness has the second copy.
+    private boolean havePlaced(long logIndex) throws InterruptedException {
+        Map<NodeId, Bytes> answers = questions.answers(
+                Barrier.PLACED, Bytes.utf8(logIndex + " " + PATIENCE.toMillis()), PATIENCE.plusSeconds(1));
+        return answers.size() > 1
+                && answers.keySet().containsAll(questions.addressees())
+                && answers.values().stream().allMatch(Bytes.EMPTY::equals);
+    }
+}

@@ -1,0 +1,12 @@
+/// One node: its configuration, the wiring of the packages below it, start, stop and status. In: a
+/// [dev.lockstep.interfaces.node.config.NodeConfig]. Out: a running node.
+///
+/// May use `catalog`, `catalog.records`, `catalog.rocksdb`, `catalog.store`, `consensus`, `consensus.ratis`,
+/// `consensus.transport`, `content`, `content.space`, `edit`, `erase`, `folder`, `folder.metadata`, `ignore`,
+/// `index`, `index.rocksdb`, `link`, `members`, `members.setup`, `members.survey`, `node.checks`, `node.config`,
+/// `node.status`, `owners`, `propose`, `query`, `replica`, `replica.core`, `replica.recovery`, `retention`,
+/// `rewind`, `state`, `stream`, `transfer`, `verify`, `watch` and `wire`.
+@NullMarked
+package dev.lockstep.interfaces.node;
+
+import org.jspecify.annotations.NullMarked;

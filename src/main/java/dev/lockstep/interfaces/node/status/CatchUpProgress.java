@@ -1,0 +1,63 @@
+package dev.lockstep.interfaces.node.status;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Derives the progress of catching up from the totals of catalog and folder, and estimates the remaining time by a
+/// moving average. Thread-safe.
+public final class CatchUpProgress {
+    /// The estimate counts the placing of a file like the transfer of so many bytes.
+    private static final long FILE_COST_BYTES = 32 << 10;
+
+    private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /// With at most one sample a second, this also bounds their number.
+    private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final LongSupplier clock;
+    private final Deque<Sample> samples = new ArrayDeque<>();
+
+    public record Totals(long files, long bytes) {
+        private long cost() {
+            return files * FILE_COST_BYTES + bytes;
+        }
+    }
+
+    private record Sample(long nanos, long cost) {}
+
+    public CatchUpProgress(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /// @param toPlace known entries whose revision is not in the folder; the totals do not show outdated files
+    public synchronized CatchUpStatus of(Totals catalog, Totals folder, long toPlace) {
+        Totals done = new Totals(
+                Math.clamp(catalog.files() - toPlace, 0, Math.min(folder.files(), catalog.files())),
+                Math.min(folder.bytes(), catalog.bytes()));
+        return new CatchUpStatus(
+                done.files(), catalog.files(), done.bytes(), catalog.bytes(), secondsLeft(done.cost(), catalog.cost()));
+    }
+
+    private @Nullable Long secondsLeft(long done, long total) {
+        long nowNanos = clock.getAsLong();
+        // The average starts with the first progress, not with the wait for the log or a snapshot.
+        if (samples.size() == 1 && samples.getFirst().cost() >= done) {
+            samples.clear();
+        }
+        if (samples.isEmpty() || nowNanos - samples.getLast().nanos() >= SAMPLE_NANOS) {
+            samples.addLast(new Sample(nowNanos, done));
+        }
+        while (nowNanos - samples.getFirst().nanos() > WINDOW_NANOS) {
+            samples.removeFirst();
+        }
+        Sample first = samples.getFirst();
+        if (nowNanos - first.nanos() < SAMPLE_NANOS || done <= first.cost()) {
+            return null;
+        }
+        double seconds = (nowNanos - first.nanos()) / 1e9;
+        return (long) Math.ceil(seconds * (total - done) / (done - first.cost()));
+    }
+}

@@ -1,0 +1,57 @@
+package dev.lockstep.interfaces.node.status;
+
+import dev.lockstep.disk.folder.FolderRoot;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/// The size of one part of a node's state directory.
+///
+/// @param bytes the sum of the file sizes, holes included
+/// @param bound the limit of this part, for people
+public record StateUse(String part, long files, long bytes, String bound) {
+    private static final List<Map.Entry<String, String>> PARTS = List.of(
+            Map.entry("history", "old versions; history-bytes, history-age and history-count limit them"),
+            Map.entry("staged", "files on their way; others move to the history within an hour"),
+            Map.entry("undone", "copies of undone changes; only people and undone-age delete them"),
+            Map.entry("raft", "the log; it is cut at each snapshot"),
+            Map.entry("catalog", "grows with the number of entries and versions"),
+            Map.entry("index", "grows with the number of entries"));
+
+    /// Reads the size of every file, so it may take seconds. The largest part comes first.
+    public static List<StateUse> of(Path state, Path folder) throws IOException {
+        List<StateUse> uses = new ArrayList<>();
+        for (Map.Entry<String, String> part : PARTS) {
+            LongSummaryStatistics sizes = new LongSummaryStatistics();
+            add(state.resolve(part.getKey()), sizes);
+            add(folder.resolve(FolderRoot.HIDDEN.toString()).resolve(part.getKey()), sizes);
+            uses.add(new StateUse(part.getKey(), sizes.getCount(), sizes.getSum(), part.getValue()));
+        }
+        uses.sort(Comparator.comparingLong(StateUse::bytes).reversed());
+        return uses;
+    }
+
+    private static void add(Path directory, LongSummaryStatistics sizes) throws IOException {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                sizes.accept(attributes.size());
+                return FileVisitResult.CONTINUE;
+            }
+
+            // The node removes files meanwhile, and not every part exists.
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException gone) {
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+}

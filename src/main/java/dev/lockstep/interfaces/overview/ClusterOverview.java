@@ -1,0 +1,371 @@
+package dev.lockstep.interfaces.overview;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.consensus.PeerCalls.Caller;
+import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.overview.MemberFacts.Speed;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Collects reports from all members and keeps the last one of each. The members are called at most once a second,
+/// however many clients ask. Thread-safe.
+public final class ClusterOverview implements AutoCloseable {
+    private static final String PREFIX = "overview.";
+    private static final String REPORT = PeerQuestions.REPORT;
+
+    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    /// Time that a view waits for missing answers. Until their calls fail, these members keep their previous
+    /// state.
+    private static final Duration PATIENCE = Duration.ofMillis(700);
+    /// The same if the last view is old: wait until the calls of unreachable members have failed.
+    private static final Duration FIRST_PATIENCE = CALL_TIMEOUT.plusMillis(200);
+
+    private static final long OLD_NANOS = Duration.ofSeconds(5).toNanos();
+    /// A member that answered within this time is not shown as silent because of one failed call.
+    private static final long HEARD_LATELY_MILLIS = 2_500;
+    /// Interval of calls without any client, so that the time since which a member is silent is known.
+    private static final Duration IDLE_EVERY = Duration.ofSeconds(15);
+
+    private static final long HOOKS_KEPT_MILLIS = 60_000;
+
+    private static final Logger log = LoggerFactory.getLogger(ClusterOverview.class);
+
+    private final Node node;
+    private final InstantSource clock;
+    private final long sinceMillis;
+    private final Periodic idle;
+    private Duration idlePause = Duration.ofMillis(100);
+
+    private final Map<NodeId, Heard> heard = new HashMap<>();
+    /// Members whose last call failed.
+    private final Set<NodeId> silent = new HashSet<>();
+
+    /// Those among them whose call has not failed at once, but has had no answer in time.
+    private final Set<NodeId> overdue = new HashSet<>();
+
+    private final StallDetector standstills = new StallDetector();
+    private long burstPlaced;
+    private long burstChanges;
+
+    private record FailingHooks(List<String> names, long atMillis) {}
+
+    private volatile FailingHooks hooks = new FailingHooks(List.of(), 0);
+
+    private final Object asking = new Object();
+    private CompletableFuture<ClusterFacts> latest = new CompletableFuture<>();
+    private long latestNanos = System.nanoTime() - 2 * OLD_NANOS;
+
+    /// The last report of a member.
+    ///
+    /// @param calmMillis time of its last idle report, or of its first report
+    private record Heard(Wire.NodeReport report, long atMillis, Speed pace, long calmMillis) {
+        static boolean isCalm(Wire.NodeReport report) {
+            return report.getPending() == 0
+                    && !report.getIsFindingMore()
+                    && report.getToPlace() == 0
+                    && report.getPlacedIndex() >= report.getCommittedIndex();
+        }
+
+        Heard next(Wire.NodeReport newer, long nowMillis) {
+            long millis = nowMillis - atMillis;
+            // The first busy report starts the period: the idle one before it may be old.
+            long calm = isCalm(newer) || isCalm(report) ? nowMillis : calmMillis;
+            boolean isSameRun = newer.getStartedMillis() == report.getStartedMillis();
+            if (millis <= 0 || !isSameRun) {
+                return new Heard(newer, nowMillis, isSameRun ? pace : Speed.NONE, calm);
+            }
+            return new Heard(
+                    newer,
+                    nowMillis,
+                    new Speed(
+                            1000 * Math.max(0, newer.getPlacedIndex() - report.getPlacedIndex()) / millis,
+                            1000 * Math.max(0, newer.getPlacedEntries() - report.getPlacedEntries()) / millis),
+                    calm);
+        }
+    }
+
+    public ClusterOverview(Node node, InstantSource clock) {
+        this.node = node;
+        this.clock = clock;
+        this.sinceMillis = clock.millis();
+        this.idle = Periodic.paced("overview", this::askUnprompted, node::fail);
+        node.serve(PREFIX, this::serve);
+        idle.start();
+    }
+
+    private Bytes serve(Caller caller, String method, Bytes request) throws IOException {
+        if (!method.equals(REPORT)) {
+            throw new IOException("no such call: " + method);
+        }
+        return Messages.encode(ownReport(node.status()));
+    }
+
+    private Wire.NodeReport ownReport(NodeStatus status) {
+        return OwnReport.of(status, failingHooks()).toBuilder()
+                .setFetchedBytes(node.lines().fetchedBytes())
+                .setIsCallingInVain(node.lines().isCallingInVain())
+                .build();
+    }
+
+    /// Takes the names of this server's hooks that fail. They are forgotten unless they are said again within a
+    /// minute.
+    public void hooksFail(List<String> names) {
+        hooks = new FailingHooks(List.copyOf(names), clock.millis());
+    }
+
+    private List<String> failingHooks() {
+        FailingHooks last = hooks;
+        return clock.millis() - last.atMillis() > HOOKS_KEPT_MILLIS ? List.of() : last.names();
+    }
+
+    /// The build of a member by its last report; nobody is called for it.
+    public synchronized MemberBuild build(NodeId member) {
+        Heard last = heard.get(member);
+        Wire.NodeReport report = last == null ? Wire.NodeReport.getDefaultInstance() : last.report();
+        return MemberBuild.of(member.value(), member.equals(node.id()) ? OwnReport.BUILD : report);
+    }
+
+    /// The state of the cluster, less than a second old.
+    ///
+    /// @throws CompletionException if this node's own report fails
+    public ClusterView view() {
+        return ClusterView.of(freshFacts());
+    }
+
+    /// Like [#view], without the reasons that the members give for their troubles.
+    public ClusterView viewWithoutReasons() {
+        return ClusterView.of(freshFacts().withoutReasons());
+    }
+
+    ClusterFacts freshFacts() {
+        CompletableFuture<ClusterFacts> answer;
+        boolean isMine;
+        Duration patience;
+        synchronized (asking) {
+            long ageNanos = System.nanoTime() - latestNanos;
+            isMine = ageNanos >= FRESH_NANOS;
+            patience = ageNanos > OLD_NANOS ? FIRST_PATIENCE : PATIENCE;
+            if (isMine) {
+                latest = new CompletableFuture<>();
+                latestNanos = System.nanoTime();
+            }
+            answer = latest;
+        }
+        if (isMine) {
+            try {
+                answer.complete(ask(patience));
+            } catch (RuntimeException failed) {
+                answer.completeExceptionally(failed);
+            } finally {
+                // Never leave a client waiting.
+                answer.cancel(false);
+            }
+        }
+        return answer.join();
+    }
+
+    /// Empty if this node is too busy to give its own report in time.
+    Optional<ClusterFacts> factsInTime() {
+        try {
+            return Optional.of(freshFacts());
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof TimeoutException) {
+                return Optional.empty();
+            }
+            throw failed;
+        }
+    }
+
+    /// After a start the pauses are short: until the formats of the members are known, proposals have no marks.
+    private Optional<Duration> askUnprompted() {
+        List<Member> behind = node.members().formats().behind();
+        // Else every reader would call every other one.
+        if (idlePause.equals(IDLE_EVERY) && !node.members().isReader(node.id())) {
+            var _ = factsInTime();
+        } else {
+            behind.forEach(this::askFormat);
+        }
+        Duration longer = idlePause.multipliedBy(3).dividedBy(2);
+        boolean isKnown = behind.isEmpty() && !node.members().all().isEmpty();
+        idlePause = isKnown || longer.compareTo(IDLE_EVERY) > 0 ? IDLE_EVERY : longer;
+        return Optional.of(idlePause);
+    }
+
+    private void askFormat(Member member) {
+        var _ = node.questions()
+                .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
+                .thenAccept(report -> node.members()
+                        .formats()
+                        .reported(
+                                member.store(),
+                                Messages.decode(Wire.NodeReport.parser(), report)
+                                        .getReadsFormat()));
+    }
+
+    private ClusterFacts ask(Duration patience) {
+        NodeId self = node.id();
+        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        for (Member member : node.members().all()) {
+            if (!member.node().equals(self)) {
+                CompletableFuture<Void> answer = node.questions()
+                        .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
+                        .thenAccept(report -> heard(member, Messages.decode(Wire.NodeReport.parser(), report)));
+
+                CompletableFuture<Void> noted = answer.whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        failed(member.node(), failure.getCause() instanceof PeerCalls.Silent);
+                    }
+                });
+                answers.add(
+                        isAbsentReader(member.node())
+                                ? noted.copy().completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                                : noted);
+            }
+        }
+        NodeStatus status = node.status();
+        heard(self, ownReport(status));
+        awaitAll(answers, patience);
+        return facts(status);
+    }
+
+    private static void awaitAll(List<CompletableFuture<Void>> answers, Duration patience) {
+        try {
+            Futures.await(CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), patience);
+        } catch (IOException silent) {
+            // The view shows these members as not answering.
+            log.atTrace().log("not all members have answered");
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized boolean isAbsentReader(NodeId member) {
+        return silent.contains(member) && node.members().isReader(member);
+    }
+
+    private synchronized void failed(NodeId member, boolean isOverdue) {
+        silent.add(member);
+        boolean _ = isOverdue ? overdue.add(member) : overdue.remove(member);
+    }
+
+    private void heard(Member member, Wire.NodeReport report) {
+        node.members().formats().reported(member.store(), report.getReadsFormat());
+        heard(member.node(), report);
+    }
+
+    private synchronized void heard(NodeId member, Wire.NodeReport report) {
+        silent.remove(member);
+        overdue.remove(member);
+        Heard before = heard.get(member);
+        long nowMillis = clock.millis();
+        heard.put(
+                member,
+                before == null ? new Heard(report, nowMillis, Speed.NONE, nowMillis) : before.next(report, nowMillis));
+    }
+
+    private synchronized ClusterFacts facts(NodeStatus status) {
+        long nowMillis = clock.millis();
+        List<MemberFacts> members = new ArrayList<>();
+        node.members().list().forEach(member -> members.add(facts(member, true, nowMillis)));
+        node.members().learners().forEach(member -> members.add(facts(member, false, nowMillis)));
+        members.sort(Comparator.comparing(MemberFacts::votes).reversed().thenComparing(MemberFacts::node));
+        heard.keySet().retainAll(node.members().all().stream().map(Member::node).toList());
+        standstills.keepOnly(members.stream()
+                .filter(MemberFacts::isAnswering)
+                .map(one -> new NodeId(one.node()))
+                .toList());
+        long left = members.stream().mapToLong(MemberFacts::left).max().orElse(0);
+        if (left == 0) {
+            burstPlaced = status.placedEntries();
+        }
+        burstChanges = left == 0 ? 0 : Math.max(burstChanges, status.placedEntries() - burstPlaced + left);
+        return new ClusterFacts(
+                status.node(),
+                nowMillis,
+                node.isWitness() ? serversFolder(members, status) : status.folder(),
+                node.isWitness() ? node.read(view -> view.entries()) : status.entries(),
+                status.fileBytes(),
+                status.conflicts(),
+                burstChanges,
+                status.misfits(),
+                members,
+                node.members().witness().map(NodeId::value),
+                node.members().readers().stream()
+                        .map(reader -> reader.node().value())
+                        .collect(Collectors.toSet()),
+                status.history().erasing());
+    }
+
+    private static String serversFolder(List<MemberFacts> members, NodeStatus witness) {
+        return members.stream()
+                .filter(member -> member.hasReported() && !member.node().equals(witness.node()))
+                .map(member -> member.report().getFolder())
+                .findFirst()
+                .orElse("");
+    }
+
+    private MemberFacts facts(Member member, boolean votes, long nowMillis) {
+        Heard last = heard.get(member.node());
+        boolean isAnswering =
+                last != null && (!silent.contains(member.node()) || nowMillis - last.atMillis() < HEARD_LATELY_MILLIS);
+        long heardMillis = last == null ? sinceMillis : last.atMillis();
+        for (Heard other : heard.values()) {
+            for (Wire.NodeReport.Silence silence : other.report().getSilencesList()) {
+                if (silence.getNode().equals(member.node().value())) {
+                    heardMillis = Math.max(heardMillis, other.atMillis() - silence.getMillis());
+                }
+            }
+        }
+        boolean isSlow = !isAnswering
+                && overdue.contains(member.node())
+                && ((last != null && nowMillis - heardMillis < HEARD_LATELY_MILLIS)
+                        || node.lines().hasAnswered(member.node(), Duration.ofMillis(HEARD_LATELY_MILLIS)));
+        long committed = heard.values().stream()
+                .mapToLong(one -> one.report().getCommittedIndex())
+                .max()
+                .orElse(0);
+        long stillMillis =
+                last == null ? 0 : standstills.stillMillis(member.node(), last.report(), committed, nowMillis);
+        return new MemberFacts(
+                member.node().value(),
+                member.address(),
+                votes,
+                isAnswering || isSlow,
+                heardMillis,
+                last == null ? Wire.NodeReport.getDefaultInstance() : last.report(),
+                last == null ? Speed.NONE : last.pace(),
+                last == null ? 0 : nowMillis - last.calmMillis(),
+                new MemberFacts.Motion(isSlow, stillMillis));
+    }
+
+    @Override
+    public void close() {
+        idle.close();
+    }
+}

@@ -1,0 +1,265 @@
+package dev.lockstep.interfaces.overview;
+
+import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.interfaces.node.Node;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Sends events to subscribers (server-sent events), at most four messages a second: two with changes, one with
+/// the number of placed entries, one with the state of the cluster. Stops shortly after the last subscriber has
+/// left. Thread-safe.
+public final class EventStream implements AutoCloseable {
+    private static final Duration COMMITS_EVERY = Duration.ofMillis(500);
+    private static final Duration CLUSTER_EVERY = Duration.ofSeconds(1);
+    /// Longest interval between two messages with the state of the cluster; they also keep the connection open.
+    private static final long CLUSTER_EVERY_NANOS = Duration.ofSeconds(15).toNanos();
+    /// Time without subscribers before the stream stops, so that a reconnecting one misses nothing.
+    private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final int SUBSCRIBERS_MAX = 256;
+    /// Number of unsent messages at which a slow subscriber is dropped.
+    private static final int WAITING_MAX = 64;
+
+    private static final int REMEMBERED_MAX = 64;
+
+    private final ClusterOverview overview;
+    private final CommitFeed feed;
+    private final Consumer<Throwable> failed;
+
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Deque<Message> remembered = new ArrayDeque<>();
+    /// `remembered` has all commits after this log index.
+    private long rememberedAfter;
+    private long lastIndex;
+    private long leftNanos;
+    /// Number of the current run. Threads of earlier runs stop.
+    private int run;
+    private List<Periodic> loops = List.of();
+    private boolean isRunning;
+    private boolean isClosed;
+
+    // Used only by the thread that sends the state of the cluster.
+    private @Nullable Gist sentGist;
+    private long sentNanos;
+    private Map<String, Long> placedBefore = Map.of();
+
+    /// @param id        log index of the last commit that the subscriber has received with this message
+    /// @param forGuests the data for users who may not see all files; null if they do not get the message
+    public record Message(
+            long id, String event, Object data, @Nullable Supplier<Object> forGuests) {}
+
+    /// The parts of the cluster's state whose change causes a message; running counters are left out.
+    private record Gist(
+            String kind,
+            String tone,
+            @Nullable String node,
+            @Nullable Long done,
+            List<String> tones,
+            List<LargeTransfer> transfers,
+            long conflicts) {
+        static Gist of(ClusterView view) {
+            Verdict verdict = view.verdict();
+            return new Gist(
+                    verdict.kind(),
+                    verdict.tone(),
+                    verdict.node(),
+                    verdict.done(),
+                    view.nodes().stream().map(ClusterView.Row::tone).toList(),
+                    view.transfers(),
+                    view.conflicts());
+        }
+    }
+
+    /// One subscriber, which must close it.
+    public final class Subscription implements AutoCloseable {
+        private final BlockingQueue<Message> waiting = new LinkedBlockingQueue<>(REMEMBERED_MAX + WAITING_MAX);
+        private volatile boolean isEnded;
+
+        private boolean offer(Message message) {
+            isEnded = isEnded || !waiting.offer(message);
+            return !isEnded;
+        }
+
+        /// Waits for the next message.
+        ///
+        /// @return null if the subscriber was too slow or the stream has ended
+        public @Nullable Message next() throws InterruptedException {
+            while (!isEnded) {
+                Message message = waiting.poll(1, TimeUnit.SECONDS);
+                if (message != null) {
+                    return message;
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public void close() {
+            leave(this);
+        }
+    }
+
+    public EventStream(Node node, ClusterOverview overview) {
+        this.overview = overview;
+        this.feed = new CommitFeed(node);
+        this.failed = node::fail;
+    }
+
+    /// @param after id of the last message that the subscriber received. It gets the changes since then, or if
+    ///     those are no longer remembered, the state of the cluster and the remembered changes
+    /// @return null if there are too many subscribers
+    public @Nullable Subscription subscribe(OptionalLong after) {
+        Subscription subscription = new Subscription();
+        ClusterFacts facts = overview.freshFacts();
+        synchronized (this) {
+            if (isClosed || subscriptions.size() == SUBSCRIBERS_MAX) {
+                return null;
+            }
+            if (!isRunning) {
+                start();
+            }
+            if (after.isPresent() && after.getAsLong() >= rememberedAfter) {
+                remembered.stream()
+                        .filter(message -> message.id() > after.getAsLong())
+                        .forEach(subscription::offer);
+            } else {
+                subscription.offer(state(facts));
+                remembered.forEach(subscription::offer);
+            }
+            subscriptions.add(subscription);
+        }
+        return subscription;
+    }
+
+    private synchronized void leave(Subscription subscription) {
+        subscriptions.remove(subscription);
+        leftNanos = System.nanoTime();
+    }
+
+    private void start() {
+        isRunning = true;
+        int thisRun = ++run;
+        remembered.clear();
+        lastIndex = feed.turnOn();
+        rememberedAfter = lastIndex;
+        loops = List.of(
+                loop("events-commits", thisRun, COMMITS_EVERY, this::tellCommits),
+                loop(
+                        "events-cluster",
+                        thisRun,
+                        CLUSTER_EVERY,
+                        () -> overview.factsInTime().ifPresent(this::tellCluster)));
+        loops.forEach(Periodic::start);
+    }
+
+    private Periodic loop(String name, int thisRun, Duration every, Runnable work) {
+        Periodic.Round round = () -> {
+            if (!goesOn(thisRun)) {
+                return Optional.empty();
+            }
+            work.run();
+            return Optional.of(every);
+        };
+        return Periodic.paced(name, round, failed);
+    }
+
+    private synchronized boolean goesOn(int thisRun) {
+        boolean isLeft = subscriptions.isEmpty() && System.nanoTime() - leftNanos > LINGER_NANOS;
+        if (isRunning && isLeft) {
+            isRunning = false;
+            feed.turnOff();
+        }
+        return isRunning && run == thisRun;
+    }
+
+    // --- messages ---
+
+    /// @param index log index of the last commit included
+    private record Commits(long index, List<Activity.Line> changes) {}
+
+    private record Pulse(long second, Map<String, Long> placed) {}
+
+    private void tellCommits() {
+        CommitFeed.Taken taken = feed.take();
+        List<Activity.Line> lines = Activity.lines(taken.happenings());
+        synchronized (this) {
+            lastIndex = Math.max(lastIndex, taken.lastIndex());
+            if (lines.isEmpty()) {
+                return;
+            }
+            Message message = new Message(lastIndex, "commits", new Commits(lastIndex, lines), null);
+            remembered.addLast(message);
+            if (remembered.size() > REMEMBERED_MAX) {
+                rememberedAfter = remembered.removeFirst().id();
+            }
+            sendAll(message);
+        }
+    }
+
+    private void tellCluster(ClusterFacts facts) {
+        ClusterView view = ClusterView.of(facts);
+        Map<String, Long> placed = placed(view);
+        Gist gist = Gist.of(view);
+        boolean isNews = !gist.equals(sentGist) || System.nanoTime() - sentNanos > CLUSTER_EVERY_NANOS;
+        synchronized (this) {
+            if (!placed.isEmpty()) {
+                Pulse pulse = new Pulse(TimeUnit.MILLISECONDS.toSeconds(view.now()), placed);
+                sendAll(new Message(lastIndex, "pulse", pulse, () -> pulse));
+            }
+            if (isNews) {
+                sentGist = gist;
+                sentNanos = System.nanoTime();
+                sendAll(state(facts));
+            }
+        }
+    }
+
+    /// Number of entries that each node has placed since the last call, without zeros.
+    private Map<String, Long> placed(ClusterView view) {
+        Map<String, Long> now = new TreeMap<>();
+        Map<String, Long> placed = new TreeMap<>();
+        for (ClusterView.Row node : view.nodes()) {
+            if (node.placedEntries() != null) {
+                now.put(node.node(), node.placedEntries());
+                long more = node.placedEntries() - placedBefore.getOrDefault(node.node(), node.placedEntries());
+                if (more > 0) {
+                    placed.put(node.node(), more);
+                }
+            }
+        }
+        placedBefore = now;
+        return placed;
+    }
+
+    private Message state(ClusterFacts facts) {
+        return new Message(lastIndex, "cluster", ClusterView.of(facts), () -> ClusterView.of(facts.withoutReasons()));
+    }
+
+    private void sendAll(Message message) {
+        subscriptions.removeIf(subscription -> !subscription.offer(message));
+    }
+
+    @Override
+    public void close() {
+        List<Periodic> running;
+        synchronized (this) {
+            isClosed = true;
+            subscriptions.forEach(subscription -> subscription.isEnded = true);
+            running = loops;
+        }
+        running.forEach(Periodic::close);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.lockstep.interfaces.overview;
+
+import dev.lockstep.base.model.Build;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.history.verify.PathProblem;
+import dev.lockstep.interfaces.node.status.CatchUpStatus;
+import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.OwnPlace;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// A node's report about itself to the other members.
+final class OwnReport {
+    /// The fields that are the same in every report of this build.
+    static final Wire.NodeReport BUILD = Wire.NodeReport.newBuilder()
+            .setVersion(Build.VERSION)
+            .setCommit(Build.COMMIT)
+            .setReadsFormat(CommandCodec.FORMAT)
+            .build();
+
+    private OwnReport() {}
+
+    static Wire.NodeReport of(NodeStatus status, List<String> failingHooks) {
+        // Directories that remain because of ignored files are in this list too, but need no attention.
+        List<PathProblem> refused = status.toPlace() == 0 ? List.of() : status.unplaceable();
+        Wire.NodeReport.Builder report = BUILD.toBuilder()
+                .setStartedMillis(status.startedMillis())
+                .setRole(status.role())
+                .setLeader(Objects.requireNonNullElse(status.leader(), ""))
+                .setHasQuorum(status.hasQuorum())
+                .setCommittedIndex(status.commitIndex())
+                .setAppliedIndex(status.appliedIndex())
+                .setPlacedIndex(status.placedIndex())
+                .setPlacedEntries(status.placedEntries())
+                .setPending(status.pending())
+                .setIsFindingMore(status.isFindingMore())
+                .setToPlace(status.toPlace())
+                .setEntries(status.entries())
+                .setDiskBytes(status.diskBytes())
+                .setFreeBytes(status.freeBytes())
+                .setHistoryBytes(status.historyBytes())
+                .setWatchProblem(Objects.requireNonNullElse(status.watchReason(), ""))
+                .setWatchedDirectories(status.watchedDirectories())
+                .setUnsupported(status.unsupported().size())
+                .setRefused(Math.min(status.toPlace(), refused.size()))
+                .setRefusal(refused.isEmpty() ? "" : refused.getFirst().reason())
+                .setIsDiskFull(
+                        refused.stream().anyMatch(problem -> problem.reason().contains(Errno.NO_SPACE.text())))
+                .setDeletionsHalted(Objects.requireNonNullElse(status.deletionsHalted(), ""))
+                .setLoosePlaces(status.loosePlaces().size())
+                .setFewHolders(status.holders().tooFew())
+                .setAreFewHoldersLasting(status.holders().isLasting())
+                .setIsCountingHolders(status.holders().isCounting())
+                .setNoHolders(status.holders().none())
+                .setIsFolderOlder(status.olderFolder())
+                .setNoRoom(status.noRoom().size())
+                .setNoRoomReason(
+                        status.noRoom().isEmpty()
+                                ? ""
+                                : status.noRoom().getFirst().reason())
+                .setChanging(status.changing().size())
+                .setReach(reach(status))
+                .setMissing(status.missing())
+                .setFolder(status.folder())
+                .setIsUnsettled(!status.inSync())
+                .addAllFailingHooks(failingHooks);
+        Optional.ofNullable(status.catchingUp()).map(OwnReport::encode).ifPresent(report::setCatchingUp);
+        for (OwnPlace place : status.places()) {
+            report.addPlaces(Wire.NodeReport.Place.newBuilder()
+                    .setDirectory(place.directory())
+                    .setName(place.name()));
+        }
+        for (NodeStatus.Incoming one : status.receiving()) {
+            report.addIncoming(Wire.NodeReport.Incoming.newBuilder()
+                    .setDigest(Messages.share(Digest.parse(one.digest()).bytes()))
+                    .setPath(Objects.requireNonNullElse(one.path(), ""))
+                    .setSizeBytes(one.sizeBytes())
+                    .setReceivedBytes(one.receivedBytes())
+                    .setSource(one.from())
+                    .setBytesPerSecond(one.bytesPerSecond()));
+        }
+        for (NodeStatus.PeerStatus peer : status.peers()) {
+            if (peer.silentMillis() >= 0) {
+                report.addSilences(Wire.NodeReport.Silence.newBuilder()
+                        .setNode(peer.node())
+                        .setMillis(peer.silentMillis()));
+            }
+        }
+        return report.build();
+    }
+
+    private static Wire.NodeReport.Reach reach(NodeStatus status) {
+        return Wire.NodeReport.Reach.newBuilder()
+                .setCompleteSince(status.history().completeSince())
+                .setDeletedSince(status.history().deletedSince())
+                .setPrunedEarlyBy(Objects.requireNonNullElse(status.history().prunedEarlyBy(), ""))
+                .build();
+    }
+
+    private static Wire.NodeReport.CatchingUp encode(CatchUpStatus progress) {
+        return Wire.NodeReport.CatchingUp.newBuilder()
+                .setFiles(progress.files())
+                .setFilesTotal(progress.filesTotal())
+                .setBytes(progress.bytes())
+                .setBytesTotal(progress.bytesTotal())
+                .setSecondsLeft(Objects.requireNonNullElse(progress.secondsLeft(), -1L))
+                .build();
+    }
+}

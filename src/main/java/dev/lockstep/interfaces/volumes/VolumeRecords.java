@@ -1,0 +1,160 @@
+package dev.lockstep.interfaces.volumes;
+
+import dev.lockstep.interfaces.volumes.NodeApi.Reading;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The record of each volume: the replicated file `volumes/.records/NAME.json`. It changes only by compare-and-swap,
+/// so the log decides between a mount on one machine and a removal on another. Thread-safe.
+final class VolumeRecords {
+    private static final String DIRECTORY = VolumeName.TOP + "/.records";
+    private static final String SUFFIX = ".json";
+
+    /// Each lost attempt is another writer's success, so only a crowd reaches this.
+    private static final int ATTEMPTS_MAX = 200;
+
+    private final NodeApi node;
+    /// The last revision that [#all] has read of each.
+    private final Map<VolumeName, Recorded> listed = new ConcurrentHashMap<>();
+
+    /// @param serial  counts the changes. Each so gets a new revision, which voids all that are still under way
+    /// @param wholeAt the log index before the removal began to delete; 0 until then
+    record Recorded(Volume volume, String revision, long serial, long wholeAt) {
+        /// The log index of the revision.
+        long index() {
+            return Long.parseLong(revision.substring(0, revision.indexOf('.')));
+        }
+    }
+
+    /// One attempt at a change, which begins by reading the record.
+    @FunctionalInterface
+    interface Attempt {
+        /// @return false if it has to be repeated
+        boolean make() throws IOException;
+    }
+
+    VolumeRecords(NodeApi node) {
+        this.node = node;
+    }
+
+    static void repeat(VolumeName name, Attempt attempt) throws IOException {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
+            if (attempt.make()) {
+                return;
+            }
+        }
+        throw new VolumeRefused(VolumeRefused.Reason.NOT_READY, "the volume " + name + " keeps changing; try again");
+    }
+
+    Optional<Recorded> read(VolumeName name, Reading reading) throws IOException {
+        Optional<NodeApi.Document> document = node.read(path(name), reading);
+        return document.isEmpty() ? Optional.empty() : Optional.of(parse(name, document.get()));
+    }
+
+    /// Sorted by name. A damaged record is left out, so that it stops no other volume.
+    List<Recorded> all(Reading reading) throws IOException {
+        List<Recorded> all = new ArrayList<>();
+        for (Map.Entry<VolumeName, String> one : revisions("", reading).entrySet()) {
+            Recorded known = listed.get(one.getKey());
+            try {
+                boolean isCurrent = known != null && known.revision().equals(one.getValue());
+                (isCurrent ? Optional.ofNullable(known) : read(one.getKey(), reading)).ifPresent(all::add);
+            } catch (Damaged damaged) {
+                // Whoever asks for this volume gets the message.
+            }
+        }
+        all.forEach(one -> listed.put(one.volume().name(), one));
+        all.sort(Comparator.comparing(one -> one.volume().name()));
+        return all;
+    }
+
+    /// @param namespace empty, or with a final slash
+    private Map<VolumeName, String> revisions(String namespace, Reading reading) throws IOException {
+        Map<VolumeName, String> revisions = new HashMap<>();
+        String directory = DIRECTORY + "/" + namespace;
+        for (NodeApi.Child child : node.list(directory.substring(0, directory.length() - 1), reading)) {
+            String name = namespace + child.name();
+            if (child.isDirectory() && namespace.isEmpty() && VolumeName.isValid(name)) {
+                revisions.putAll(revisions(name + "/", reading));
+            } else if (!child.isDirectory() && name.endsWith(SUFFIX)) {
+                String text = name.substring(0, name.length() - SUFFIX.length());
+                if (VolumeName.isValid(text)) {
+                    revisions.put(new VolumeName(text), child.revision());
+                }
+            }
+        }
+        return revisions;
+    }
+
+    /// @return false if the volume has a record
+    boolean add(Volume volume) throws IOException {
+        return node.replace(path(volume.name()), Optional.empty(), text(volume, 1, 0));
+    }
+
+    /// @return false if the record has changed since it was read
+    boolean replace(Recorded read, Volume next) throws IOException {
+        return replace(read, next, next.state() == Volume.State.LIVE ? 0 : read.wholeAt());
+    }
+
+    boolean replace(Recorded read, Volume next, long wholeAt) throws IOException {
+        return node.replace(path(next.name()), Optional.of(read.revision()), text(next, read.serial() + 1, wholeAt));
+    }
+
+    private static String path(VolumeName name) {
+        return DIRECTORY + "/" + name + SUFFIX;
+    }
+
+    private static String text(Volume volume, long serial, long wholeAt) {
+        ObjectNode json = JsonMapper.shared().createObjectNode();
+        ArrayNode uses = json.put("state", volume.state().name()).putArray("uses");
+        volume.uses()
+                .forEach(use -> uses.addObject()
+                        .put("node", use.node())
+                        .put("id", use.id())
+                        .put("user", use.user()));
+        new TreeMap<>(volume.labels()).forEach(json.putObject("labels")::put);
+        return json.put("serial", serial).put("wholeAt", wholeAt) + "\n";
+    }
+
+    private static Recorded parse(VolumeName name, NodeApi.Document document) throws Damaged {
+        try {
+            JsonNode json = JsonMapper.shared().readTree(document.text());
+            List<Volume.Use> uses = new ArrayList<>();
+            for (JsonNode use : json.path("uses")) {
+                uses.add(new Volume.Use(
+                        use.path("node").asString(""),
+                        use.path("id").asString(""),
+                        use.path("user").asString("")));
+            }
+            Map<String, String> labels = new HashMap<>();
+            json.path("labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
+            Volume volume =
+                    new Volume(name, Volume.State.valueOf(json.path("state").asString("")), uses, labels);
+            return new Recorded(
+                    volume,
+                    document.revision(),
+                    json.path("serial").asLong(0),
+                    json.path("wholeAt").asLong(0));
+        } catch (JacksonException | IllegalArgumentException wrong) {
+            throw new Damaged(name, wrong);
+        }
+    }
+
+    private static final class Damaged extends IOException {
+        Damaged(VolumeName name, Exception cause) {
+            super("the record of the volume " + name + " is damaged: lockstep restore " + path(name), cause);
+        }
+    }
+}

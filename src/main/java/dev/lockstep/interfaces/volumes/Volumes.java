@@ -1,0 +1,206 @@
+package dev.lockstep.interfaces.volumes;
+
+import dev.lockstep.interfaces.volumes.NodeApi.Reading;
+import dev.lockstep.interfaces.volumes.Volume.State;
+import dev.lockstep.interfaces.volumes.VolumeRecords.Recorded;
+import dev.lockstep.interfaces.volumes.VolumeRefused.Reason;
+import dev.lockstep.replication.order.OrderedDirectories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Creates, removes and restores the volumes of a cluster. Every order is idempotent, can be interrupted anywhere, and
+/// can be given on several machines at once. Thread-safe.
+///
+/// A removal first changes the record to [State#REMOVING], which needs a record without uses and admits no new one.
+/// Whoever finds that state completes the removal before anything else.
+public final class Volumes {
+    /// The option of a Docker volume, and the parameter of a storage class, that asks for [#order].
+    public static final String ORDERED = "ordered";
+
+    private static final Duration GATHER_MAX = Duration.ofSeconds(30);
+    private static final int LINES_SHOWN = 3;
+
+    private final NodeApi node;
+    private final VolumeRecords records;
+
+    public Volumes(NodeApi node) {
+        this.node = node;
+        this.records = new VolumeRecords(node);
+    }
+
+    /// As this node knows it, also without a majority.
+    public Optional<Volume> find(VolumeName name) throws IOException {
+        return records.read(name, Reading.LOCAL).map(Recorded::volume);
+    }
+
+    /// As this node knows them, also the removed ones. Sorted by name.
+    public List<Volume> list() throws IOException {
+        return records.all(Reading.LOCAL).stream().map(Recorded::volume).toList();
+    }
+
+    public Path directory(VolumeName name) throws IOException {
+        return node.folder().resolve(name.path());
+    }
+
+    /// Returns when the directory is in this node's folder. One that exists already keeps its files, and a live
+    /// volume its labels.
+    public void create(VolumeName name, Map<String, String> labels) throws IOException {
+        requireApart(name, "take another name");
+        Volume fresh = new Volume(name, State.LIVE, List.of(), labels);
+        VolumeRecords.repeat(name, () -> {
+            Optional<Recorded> read = records.read(name, Reading.AGREED);
+            if (read.isEmpty()) {
+                return records.add(fresh);
+            }
+            return switch (read.get().volume().state()) {
+                case LIVE -> true;
+                case REMOVING -> continueRemoval(read.get());
+                case REMOVED -> records.replace(read.get(), fresh);
+            };
+        });
+        node.makeDirectory(name.path());
+        var _ = gather(name, GATHER_MAX);
+    }
+
+    /// Makes the volume an ordered directory, by a line in the folder's list. Call this before it gets its first file.
+    public void order(VolumeName name) throws IOException {
+        String list = OrderedDirectories.FILE.toString();
+        String line = "/" + name.path() + "/";
+        VolumeRecords.repeat(name, () -> {
+            Optional<NodeApi.Document> read = node.read(list, Reading.AGREED);
+            String text = read.map(NodeApi.Document::text).orElse("");
+            return text.lines().anyMatch(line::equals)
+                    || node.replace(
+                            list,
+                            read.map(NodeApi.Document::revision),
+                            text + (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + line + "\n");
+        });
+    }
+
+    /// The removal of a volume would delete one inside it, whoever uses that.
+    private void requireApart(VolumeName name, String remedy) throws IOException {
+        for (Recorded other : records.all(Reading.AGREED)) {
+            Volume volume = other.volume();
+            if (volume.name().overlaps(name) && volume.state() != State.REMOVED) {
+                throw new VolumeRefused(
+                        Reason.TAKEN,
+                        name + " would share a directory with the volume " + volume.name() + ": " + remedy);
+            }
+        }
+    }
+
+    /// Deletes the directory on all machines. Its files stay in the history. Does nothing for an unknown name.
+    ///
+    /// @throws VolumeRefused while a member uses it
+    public void remove(VolumeName name) throws IOException {
+        remove(name, false);
+    }
+
+    /// Also removes a volume that is in use.
+    public void removeByForce(VolumeName name) throws IOException {
+        remove(name, true);
+    }
+
+    private void remove(VolumeName name, boolean isForced) throws IOException {
+        VolumeRecords.repeat(name, () -> {
+            Recorded read = records.read(name, Reading.AGREED).orElse(null);
+            if (read == null || read.volume().state() == State.REMOVED) {
+                return true;
+            }
+            if (read.volume().state() == State.REMOVING) {
+                return continueRemoval(read);
+            }
+            requireUnused(read.volume(), isForced ? Set.of() : node.members());
+            var _ = records.replace(read, read.volume().with(State.REMOVING).with(List.of()));
+            return false;
+        });
+    }
+
+    private static void requireUnused(Volume volume, Set<String> members) throws VolumeRefused {
+        List<String> users = volume.uses().stream()
+                .filter(use -> members.contains(use.node()))
+                .map(use -> use.user() + " on " + use.node())
+                .toList();
+        if (!users.isEmpty()) {
+            throw new VolumeRefused(
+                    Reason.IN_USE, "the volume " + volume.name() + " is used by " + some(users) + ": stop that first");
+        }
+    }
+
+    /// Takes one step of a removal. Between any two requests others may complete it and create the volume again.
+    /// So the deletion is fenced: by a log index and the directory's revision, both read before a swap confirms
+    /// the state.
+    ///
+    /// @return false, because the caller has to read the record again
+    private boolean continueRemoval(Recorded read) throws IOException {
+        Volume volume = read.volume();
+        long until = gather(volume.name(), GATHER_MAX);
+        Optional<String> directory = revisionOfDirectory(volume.name());
+        long wholeAt = read.wholeAt() == 0 ? until : read.wholeAt();
+        if (directory.isEmpty()) {
+            var _ = records.replace(read, volume.with(State.REMOVED), wholeAt);
+        } else if (records.replace(read, volume, wholeAt)) {
+            var _ = node.deleteDirectory(volume.name().path(), directory.get(), until);
+        }
+        return false;
+    }
+
+    private Optional<String> revisionOfDirectory(VolumeName name) throws IOException {
+        int slash = name.path().lastIndexOf('/');
+        return node.list(name.path().substring(0, slash), Reading.AGREED).stream()
+                .filter(child ->
+                        child.isDirectory() && child.name().equals(name.path().substring(slash + 1)))
+                .map(NodeApi.Child::revision)
+                .findFirst();
+    }
+
+    /// Brings a removed volume back with its files and labels. Does nothing to a live one.
+    public void restore(VolumeName name) throws IOException {
+        VolumeRecords.repeat(name, () -> {
+            Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));
+            return switch (read.volume().state()) {
+                case LIVE -> true;
+                case REMOVING -> continueRemoval(read);
+                case REMOVED -> {
+                    requireApart(name, "remove that first");
+                    node.rewind(name.path(), read.wholeAt(), read.index());
+                    yield records.replace(read, read.volume().with(State.LIVE));
+                }
+            };
+        });
+        node.makeDirectory(name.path());
+        var _ = gather(name, GATHER_MAX);
+    }
+
+    /// Waits until this folder has the files that any answering machine has saved in the volume.
+    ///
+    /// @return a log index that covers them
+    long gather(VolumeName name, Duration patience) throws IOException {
+        NodeApi.Gathered gathered = node.gather(name.path(), patience);
+        if (!gathered.unsettled().isEmpty()) {
+            throw new VolumeRefused(
+                    Reason.NOT_READY,
+                    "waiting for the files of the volume " + name + ": " + some(gathered.unsettled()));
+        }
+        return gathered.index();
+    }
+
+    private static String some(List<String> lines) {
+        return lines.stream().limit(LINES_SHOWN).collect(Collectors.joining("; "))
+                + (lines.size() > LINES_SHOWN ? "; and " + (lines.size() - LINES_SHOWN) + " more" : "");
+    }
+
+    NodeApi node() {
+        return node;
+    }
+
+    VolumeRecords records() {
+        return records;
+    }
+}

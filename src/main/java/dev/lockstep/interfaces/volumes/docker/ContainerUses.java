@@ -1,0 +1,156 @@
+package dev.lockstep.interfaces.volumes.docker;
+
+import dev.lockstep.interfaces.volumes.Mounts;
+import dev.lockstep.interfaces.volumes.Mounts.Held;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Keeps the uses of this machine equal to its containers.
+///
+/// Counting the engine's calls is not enough: it names no container, repeats an id for `docker cp`, and never unmounts
+/// after it was killed. So a mount call only makes a provisional use. Once a container has the directory mounted, a
+/// use of that container replaces it, and lasts as long as the container. Nothing here waits for the node. Thread-safe.
+final class ContainerUses {
+    private static final String CONTAINER = "container-";
+    /// The time from a mount to the start of its container, on a busy machine.
+    private static final Duration START_MAX = Duration.ofSeconds(10);
+
+    private final Mounts mounts;
+    private final RunningContainers containers;
+    private final Supplier<Optional<Path>> folder;
+    /// The ids of mount calls that have no answer yet. Guarded by `this`.
+    private final Set<String> unanswered = new HashSet<>();
+
+    /// The uses of containers that have not replaced a provisional one yet. Guarded by `this`.
+    private final Set<Held> unmatched = new HashSet<>();
+
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    private volatile long lastMountNanos = System.nanoTime();
+
+    ContainerUses(Mounts mounts, RunningContainers containers, Supplier<Optional<Path>> folder) {
+        this.mounts = mounts;
+        this.containers = containers;
+        this.folder = folder;
+    }
+
+    /// Until [#endMount], no container takes the place of this call's use.
+    synchronized void beginMount(String id) {
+        unanswered.add(id);
+    }
+
+    synchronized void endMount(String id) {
+        unanswered.remove(id);
+        lastMountNanos = System.nanoTime();
+        hasChanged.set(true);
+    }
+
+    synchronized void unmount(VolumeName name, String id) throws IOException {
+        compare();
+        release(name, id);
+    }
+
+    /// Ends the provisional uses for which the engine will start no container.
+    synchronized void abandon(Predicate<VolumeName> volumes) throws IOException {
+        compare();
+        for (Held use : provisional()) {
+            if (volumes.test(use.name())) {
+                release(use.name(), use.id());
+            }
+        }
+    }
+
+    synchronized boolean isContainerExpected() throws IOException {
+        return System.nanoTime() - lastMountNanos < START_MAX.toNanos()
+                && !provisional().isEmpty();
+    }
+
+    /// Whether a use may have begun or ended since the last call.
+    boolean takeChange() {
+        return hasChanged.getAndSet(false);
+    }
+
+    /// Anti-entropy: adds a use for each container that has none, and ends those of containers that have ended.
+    synchronized void compare() throws IOException {
+        Optional<Path> top = folder.get().filter(Files::isDirectory);
+        if (top.isEmpty()) {
+            return;
+        }
+        Path real = top.get().toRealPath();
+        Set<VolumeName> names = new HashSet<>(new PlacedVolumes(real).list());
+        mounts.held().forEach(use -> names.add(use.name()));
+        RunningContainers.MountSurvey survey = containers.survey();
+        for (VolumeName name : names) {
+            Map<String, Long> running = survey.containersWith(real.resolve(name.path()));
+            compare(name, running.keySet());
+            replaceProvisional(name, running);
+        }
+    }
+
+    private void compare(VolumeName name, Set<String> running) throws IOException {
+        List<String> known = mounts.held().stream()
+                .filter(use -> use.name().equals(name) && use.id().startsWith(CONTAINER))
+                .map(ContainerUses::containerOf)
+                .toList();
+        for (String container : running) {
+            if (!known.contains(container)) {
+                adopt(name, container);
+            }
+        }
+        for (String container : known) {
+            if (!running.contains(container)) {
+                release(name, CONTAINER + container);
+            }
+        }
+    }
+
+    private static String containerOf(Held use) {
+        return use.id().substring(CONTAINER.length());
+    }
+
+    private void adopt(VolumeName name, String container) throws IOException {
+        Held use = new Held(name, CONTAINER + container, "container " + containers.nameOf(container));
+        mounts.hold(name, use.id(), use.user());
+        unmatched.add(use);
+        hasChanged.set(true);
+    }
+
+    /// Nothing says which mount call was for which container. So provisional uses end together, once new
+    /// containers have as many mounts. Otherwise each ends with its unmount.
+    private void replaceProvisional(VolumeName name, Map<String, Long> running) throws IOException {
+        Predicate<Held> isOfVolume = use -> use.name().equals(name);
+        List<Held> waiting = provisional().stream().filter(isOfVolume).toList();
+        long mounted = unmatched.stream()
+                .filter(isOfVolume)
+                .mapToLong(use -> running.getOrDefault(containerOf(use), 0L))
+                .sum();
+        if (mounted >= waiting.size()) {
+            for (Held use : waiting) {
+                release(name, use.id());
+            }
+            unmatched.removeIf(isOfVolume);
+        }
+    }
+
+    private void release(VolumeName name, String id) throws IOException {
+        mounts.release(name, id);
+        unmatched.removeIf(use -> use.name().equals(name) && use.id().equals(id));
+        hasChanged.set(true);
+    }
+
+    private List<Held> provisional() throws IOException {
+        return mounts.held().stream()
+                .filter(use -> !use.id().startsWith(CONTAINER) && !unanswered.contains(use.id()))
+                .toList();
+    }
+}

@@ -1,0 +1,169 @@
+package dev.lockstep.interfaces.volumes.docker;
+
+import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.interfaces.volumes.Mounts;
+import dev.lockstep.interfaces.volumes.NodeApi;
+import dev.lockstep.interfaces.volumes.Volumes;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The volume plug-in of one machine: the socket for its Docker engine, and the loops that keep the records of the
+/// volumes equal to its containers. It starts without the node. Containers do not need it while they run.
+public final class DockerPlugin implements AutoCloseable {
+    private static final int THREADS_MAX = 8;
+    /// Longer than any call.
+    private static final Duration IDLE_MAX = Duration.ofMinutes(3);
+
+    private static final Duration ROUND = Duration.ofMillis(250);
+    /// Without a reason to expect a change, a loop works only in every so many rounds.
+    private static final int IDLE_ROUNDS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(DockerPlugin.class);
+
+    private final NodeApi node;
+    private final Mounts mounts;
+    private final ContainerUses uses;
+    private final Server server;
+    private final List<Periodic> loops;
+    private volatile Optional<Path> folder;
+
+    /// Of the loop that compares.
+    private long comparisons;
+    /// Of the loop that reconciles, as the field below.
+    private long reconciliations;
+
+    private boolean isNodeSilent;
+
+    /// @param local a directory that outlasts the process, and not a reboot
+    /// @param folder as the configuration names it, for the time until the node answers
+    /// @param failed gets a defect of a loop
+    public DockerPlugin(NodeApi node, Path local, Optional<Path> folder, Consumer<Throwable> failed) {
+        this(node, local, folder, RunningContainers.ofMachine(), VolumeDriver.MOUNT_PATIENCE, failed);
+    }
+
+    DockerPlugin(
+            NodeApi node,
+            Path local,
+            Optional<Path> folder,
+            RunningContainers containers,
+            Duration patience,
+            Consumer<Throwable> failed) {
+        this.node = node;
+        this.folder = folder;
+        Volumes volumes = new Volumes(node);
+        this.mounts = new Mounts(volumes, local);
+        this.uses = new ContainerUses(mounts, containers, () -> this.folder);
+        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
+        threads.setName("engine");
+        threads.setDaemon(true);
+        threads.setVirtualThreadsExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        this.server = new Server(threads);
+        server.setHandler(new EngineCalls(new VolumeDriver(volumes, mounts, uses, () -> this.folder, patience)));
+        this.loops = List.of(
+                Periodic.every("containers", ROUND, this::compare, failed),
+                Periodic.every("volume-records", ROUND, this::reconcile, failed));
+    }
+
+    /// Listens on the socket, which only this user can connect to. Replaces the socket of a killed plug-in.
+    public void start(Path socket) throws IOException {
+        var _ = mounts.held();
+        free(socket);
+        UnixDomainServerConnector connector = new UnixDomainServerConnector(server, 0, 1, new EngineConnections());
+        connector.setUnixDomainPath(socket);
+        connector.setIdleTimeout(IDLE_MAX.toMillis());
+        server.addConnector(connector);
+        try {
+            server.start();
+        } catch (Exception refused) {
+            throw new IOException("cannot listen on " + socket + ": " + refused.getMessage(), refused);
+        }
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
+        loops.forEach(Periodic::start);
+    }
+
+    private static void free(Path socket) throws IOException {
+        Files.createDirectories(
+                socket.toAbsolutePath().resolveSibling(""),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        if (!Files.readAttributes(socket, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .isOther()) {
+            throw new IOException(socket + " is no socket: move it away, or name another path");
+        }
+        if (isInUse(socket)) {
+            throw new IOException("a plug-in listens on " + socket + " already");
+        }
+        Files.delete(socket);
+    }
+
+    private static boolean isInUse(Path socket) {
+        try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return probe.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    private void compare() {
+        boolean isDue = comparisons++ % IDLE_ROUNDS == 0;
+        try {
+            if (isDue || uses.isContainerExpected()) {
+                uses.compare();
+            }
+        } catch (IOException failed) {
+            if (isDue) {
+                log.atWarn()
+                        .addKeyValue("reason", failed.toString())
+                        .log("the containers could not be compared with the uses");
+            }
+        }
+    }
+
+    private void reconcile() {
+        boolean isDue = reconciliations++ % IDLE_ROUNDS == 0;
+        try {
+            if (uses.takeChange() || isDue || isNodeSilent) {
+                folder = Optional.of(node.folder());
+                mounts.reconcile();
+                isNodeSilent = false;
+            }
+        } catch (IOException silent) {
+            if (!isNodeSilent && !Thread.currentThread().isInterrupted()) {
+                log.atWarn()
+                        .addKeyValue("reason", silent.getMessage())
+                        .log("the records of the volumes wait for the node");
+            }
+            isNodeSilent = true;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        loops.forEach(Periodic::close);
+        try {
+            server.stop();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (Exception failure) {
+            throw new IOException("stopping the plug-in: " + failure.getMessage(), failure);
+        }
+    }
+}

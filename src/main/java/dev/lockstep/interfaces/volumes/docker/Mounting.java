@@ -1,0 +1,117 @@
+package dev.lockstep.interfaces.volumes.docker;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.interfaces.volumes.Mounts;
+import dev.lockstep.interfaces.volumes.Volume;
+import dev.lockstep.interfaces.volumes.Volume.Use;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import dev.lockstep.interfaces.volumes.VolumeRefused;
+import dev.lockstep.interfaces.volumes.Volumes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// One mount call of the engine, until the volume's files are here. One thread.
+///
+/// The engine copies the image's files into a volume that it finds empty. Machines that did so at once would write
+/// over each other's files, and start containers on a part of them. So they take turns with an empty volume, by the
+/// one-bit mutual exclusion of Burns and Lamport; the bit is a use in the volume's record. A turn ends with the
+/// unmount after the copy, or when the container runs.
+final class Mounting {
+    static final String STALE_START = "staleStart";
+
+    private static final String STARTING = "a starting container";
+    private static final String FILLING = "a container that starts on the empty volume";
+    private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
+    /// A machine may fail during its turn. After a third of its patience a mount no longer waits for one.
+    private static final int TURN_DIVISOR = 3;
+
+    private final Volumes volumes;
+    private final Mounts mounts;
+    private final VolumeName name;
+    private final String id;
+    private final Duration patience;
+    private final long begunNanos = System.nanoTime();
+
+    Mounting(Volumes volumes, Mounts mounts, VolumeName name, String id, Duration patience) {
+        this.volumes = volumes;
+        this.mounts = mounts;
+        this.name = name;
+        this.id = id;
+        this.patience = patience;
+    }
+
+    /// Also waits for a node that does not answer, as after a boot. May leave a use behind if it fails.
+    Path run() throws IOException, InterruptedException {
+        Polling.Attempt<Path, IOException> attempt = () -> {
+            awaitTurn();
+            return acquire(STARTING);
+        };
+        return BACKOFF.atMost(patience).retry(attempt, failure -> !(failure instanceof VolumeRefused));
+    }
+
+    private void awaitTurn() throws IOException, InterruptedException {
+        while (isEmpty() && mayWaitForTurn()) {
+            var _ = acquire(FILLING);
+            Optional<String> self = volume().uses().stream()
+                    .filter(use -> use.id().equals(id))
+                    .map(Use::node)
+                    .findFirst();
+            if (self.isEmpty()) {
+                // A stale start, which records nothing.
+                return;
+            }
+            Predicate<Use> hasPrecedence = use -> use.node().compareTo(self.get()) < 0;
+            if (!isFilled(hasPrecedence)) {
+                awaitEndOfFilling(use -> use.node().compareTo(self.get()) > 0);
+                return;
+            }
+            mounts.release(name, id);
+            mounts.reconcile();
+            awaitEndOfFilling(hasPrecedence);
+        }
+        awaitEndOfFilling(use -> !use.id().equals(id));
+    }
+
+    private void awaitEndOfFilling(Predicate<Use> by) throws IOException, InterruptedException {
+        BACKOFF.until(() -> !isFilled(by) || !mayWaitForTurn());
+    }
+
+    private boolean isFilled(Predicate<Use> by) throws IOException {
+        return volume().uses().stream().anyMatch(by.and(use -> use.user().equals(FILLING)));
+    }
+
+    private boolean mayWaitForTurn() {
+        return elapsed().compareTo(patience.dividedBy(TURN_DIVISOR)) < 0;
+    }
+
+    private boolean isEmpty() throws IOException {
+        Path directory = volumes.directory(name);
+        if (!Files.isDirectory(directory)) {
+            return true;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.findAny().isEmpty();
+        }
+    }
+
+    private Path acquire(String user) throws IOException {
+        boolean mayBeStale = "true".equals(volume().labels().get(STALE_START));
+        return mounts.acquire(name, id, user, patience.minus(elapsed()), mayBeStale);
+    }
+
+    /// A node that is catching up may not know the volume yet. Whether it exists is decided by `acquire`.
+    private Volume volume() throws IOException {
+        return volumes.find(name).orElseGet(() -> new Volume(name, Volume.State.LIVE, List.of(), Map.of()));
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - begunNanos);
+    }
+}

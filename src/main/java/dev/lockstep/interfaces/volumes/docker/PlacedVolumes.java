@@ -1,0 +1,39 @@
+package dev.lockstep.interfaces.volumes.docker;
+
+import dev.lockstep.interfaces.volumes.VolumeName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The volumes of Docker whose directory and record are in this machine's folder. Needs no node.
+record PlacedVolumes(Path folder) {
+    private static final String RECORD_ENDING = ".json";
+
+    boolean has(VolumeName name) {
+        return Files.isDirectory(folder.resolve(name.path()))
+                && Files.exists(records().resolve(name.text() + RECORD_ENDING));
+    }
+
+    /// Sorted.
+    List<VolumeName> list() throws IOException {
+        if (!Files.isDirectory(records())) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(records())) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(file -> file.endsWith(RECORD_ENDING))
+                    .map(file -> file.substring(0, file.length() - RECORD_ENDING.length()))
+                    .filter(VolumeName::isValid)
+                    .map(VolumeName::new)
+                    .filter(this::has)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private Path records() {
+        return folder.resolve("volumes/.records");
+    }
+}

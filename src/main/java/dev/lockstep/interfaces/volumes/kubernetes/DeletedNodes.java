@@ -1,0 +1,35 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import java.io.IOException;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes the members whose Node objects were deleted. A member that has never been a pod, such as a reader for
+/// backups, has no such object and stays.
+record DeletedNodes(KubernetesApi api, PodNode node) {
+    private static final Logger log = LoggerFactory.getLogger(DeletedNodes.class);
+
+    /// @throws IOException for the last member that could not be removed, after all were tried
+    void round() throws IOException, InterruptedException {
+        ClusterSecret secret = new ClusterSecret(api);
+        Set<String> ofPods = secret.read().map(ClusterSecret.Terms::nodes).orElse(Set.of());
+        IOException refusal = null;
+        for (PodNode.Colleague member : node.colleagues()) {
+            String name = member.name();
+            if (!ofPods.contains(name) || api.find("/api/v1/nodes/" + name).isPresent()) {
+                continue;
+            }
+            try {
+                node.remove(name);
+                log.atInfo().addKeyValue("node", name).log("removed a member, because its Node object is deleted");
+                var _ = secret.change(terms -> terms.without(name));
+            } catch (IOException refused) {
+                refusal = refused;
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/// Brings this machine into the cluster, by three files that the node's container reads (`container.sh`): `secret` and
+/// `with` for `lockstep up --join-only`, and on one machine `found`, for `lockstep init`. One thread.
+///
+/// The founder is the first machine that writes its ticket into the [ClusterSecret]. It may try only if all pods have
+/// entered their machines there as blank, and no PersistentVolume of an earlier cluster exists: the Secret may have
+/// been deleted. The ticket is a random number on the founder's disk, and is deleted once that has a state. So a
+/// founder that loses its disk joins like any other machine.
+final class Formation {
+    private static final String DAEMON_SET = "lockstep";
+    private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
+    /// The most that `lockstep up` takes.
+    private static final int ADDRESSES_MAX = 64;
+
+    private final KubernetesApi api;
+    private final ClusterSecret secret;
+    private final PodNode node;
+    private final String name;
+    private final Path handed;
+    private final DurableFiles files = new DurableFiles();
+
+    /// @param name   of this machine in Kubernetes
+    /// @param handed directory for the files, on the disk of the node's state
+    Formation(KubernetesApi api, PodNode node, String name, Path handed) {
+        this.api = api;
+        this.secret = new ClusterSecret(api);
+        this.node = node;
+        this.name = name;
+        this.handed = handed;
+    }
+
+    /// @return why this machine is no member yet, a line for people; empty if it is one
+    Optional<String> round() throws IOException, InterruptedException {
+        if (node.hasBeenMember()) {
+            Files.deleteIfExists(handed.resolve("found"));
+            Files.deleteIfExists(handed.resolve("ticket"));
+            handOver(secret.change(terms -> terms.with(name).foundedBy("before " + name)), pods());
+            return Optional.empty();
+        }
+        ClusterSecret.Terms terms = secret.change(known -> known.with(name));
+        List<JsonNode> pods = pods();
+        if (terms.founder().isEmpty()) {
+            Optional<String> obstacle = obstacle(terms, pods);
+            if (obstacle.isPresent()) {
+                return obstacle;
+            }
+            terms = apply(terms);
+        }
+        boolean isFounder = read("ticket").equals(Optional.of(terms.founder()));
+        if (isFounder) {
+            write("found", "");
+        }
+        handOver(terms, pods);
+        return Optional.of(
+                isFounder ? "founding the cluster" : "joining the cluster; see the log of the container node");
+    }
+
+    private Optional<String> obstacle(ClusterSecret.Terms terms, List<JsonNode> pods)
+            throws IOException, InterruptedException {
+        int wanted = api.find("/apis/apps/v1/namespaces/" + api.namespace() + "/daemonsets/" + DAEMON_SET)
+                .map(set -> set.at("/status/desiredNumberScheduled").asInt(0))
+                .orElse(0);
+        Set<String> machines =
+                pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
+        long blank = machines.stream().filter(terms.nodes()::contains).count();
+        if (wanted == 0 || blank < Math.max(wanted, machines.size())) {
+            return Optional.of("the cluster is founded once all pods of the DaemonSet run; " + blank + " of "
+                    + Math.max(wanted, machines.size()) + " do");
+        }
+        return PersistentVolume.list(api).stream()
+                .findFirst()
+                .map(old -> "no cluster is founded, because the PersistentVolume " + old.name()
+                        + " belongs to an earlier" + " one: bring back its machines, or delete its PersistentVolumes");
+    }
+
+    /// @param checked the terms that allowed a founding; a Secret that was created anew since then is left as it is
+    private ClusterSecret.Terms apply(ClusterSecret.Terms checked) throws IOException, InterruptedException {
+        String ticket = read("ticket").orElseGet(() -> name + " " + ClusterSecret.randomText());
+        write("ticket", ticket);
+        return secret.change(now -> now.secret().equals(checked.secret()) ? now.foundedBy(ticket) : now);
+    }
+
+    private List<JsonNode> pods() throws IOException, InterruptedException {
+        return api.list("/api/v1/namespaces/" + api.namespace() + "/pods" + PODS, _ -> true);
+    }
+
+    /// `with` is the last file, because the node's container waits for it.
+    private void handOver(ClusterSecret.Terms terms, List<JsonNode> pods) throws IOException {
+        String addresses = pods.stream()
+                .map(pod -> pod.at("/status/hostIP").asString(""))
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .sorted()
+                .limit(ADDRESSES_MAX)
+                .collect(Collectors.joining(","));
+        write("secret", terms.secret());
+        if (!addresses.isEmpty()) {
+            write("with", addresses);
+        }
+    }
+
+    private Optional<String> read(String file) throws IOException {
+        Path path = handed.resolve(file);
+        return Files.exists(path) ? Optional.of(Files.readString(path)) : Optional.empty();
+    }
+
+    /// Durable on return.
+    private void write(String file, String text) throws IOException {
+        if (read(file).equals(Optional.of(text))) {
+            return;
+        }
+        Files.createDirectories(
+                handed, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        files.write(handed.resolve(file), Bytes.utf8(text));
+    }
+}

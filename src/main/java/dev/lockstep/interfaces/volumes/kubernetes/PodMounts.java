@@ -1,0 +1,191 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import dev.lockstep.interfaces.volumes.Mounts;
+import dev.lockstep.interfaces.volumes.Volume;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import dev.lockstep.interfaces.volumes.VolumeRefused;
+import dev.lockstep.interfaces.volumes.Volumes;
+import dev.lockstep.interfaces.volumes.kubernetes.BindMounts.Bound;
+import dev.lockstep.interfaces.volumes.kubernetes.BindMounts.Restriction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Mounts volumes for the pods of this machine. A use is recorded before its mount is made, and released after that has
+/// ended; its id is the mount's target. Thread-safe: a second call for a target that is being changed is refused.
+final class PodMounts {
+    private static final Logger log = LoggerFactory.getLogger(PodMounts.class);
+
+    private final Volumes volumes;
+    private final Mounts uses;
+    private final BindMounts kernel;
+    private final Duration patience;
+    private final Set<Path> changing = ConcurrentHashMap.newKeySet();
+
+    /// @param patience of one call; then the kubelet writes the reason into the pod's events, and calls again
+    PodMounts(Volumes volumes, Mounts uses, BindMounts kernel, Duration patience) {
+        this.volumes = volumes;
+        this.uses = uses;
+        this.kernel = kernel;
+        this.patience = patience;
+    }
+
+    void publish(Publication wanted) throws StatusException, IOException, InterruptedException {
+        Path target = real(wanted.target())
+                .orElseThrow(() -> Status.FAILED_PRECONDITION
+                        .withDescription("the driver sees no directory above " + wanted.target()
+                                + ": check kubeletDirectory of the chart")
+                        .asException());
+        begin(target);
+        try {
+            Optional<Bound> bound = kernel.at(target);
+            if (bound.isEmpty()) {
+                mount(wanted, target);
+            } else if (!satisfies(bound.get(), wanted)) {
+                throw Status.ALREADY_EXISTS
+                        .withDescription(target + " is mounted already, from another volume or with other options")
+                        .asException();
+            }
+        } finally {
+            changing.remove(target);
+        }
+    }
+
+    private static boolean satisfies(Bound bound, Publication wanted) {
+        return bound.isOf(wanted.volume())
+                && bound.restrictions().containsAll(wanted.restrictions())
+                && bound.restrictions().contains(Restriction.READ_ONLY) == wanted.isReadOnly();
+    }
+
+    private void mount(Publication wanted, Path target) throws StatusException, IOException, InterruptedException {
+        Path source = acquire(wanted, target);
+        try {
+            if (wanted.group().isPresent() && !wanted.isReadOnly()) {
+                TopDirectory.giveTo(source, wanted.group().getAsInt());
+            }
+            if (!Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+                Files.createDirectory(target);
+            }
+            kernel.bind(source, target, wanted.restrictions());
+        } finally {
+            if (kernel.at(target).isEmpty()) {
+                uses.release(wanted.volume(), target.toString());
+            }
+        }
+        log.atInfo()
+                .addKeyValue("volume", wanted.volume().text())
+                .addKeyValue("user", wanted.user())
+                .log("mounted a volume");
+    }
+
+    private Path acquire(Publication wanted, Path target) throws StatusException, InterruptedException {
+        try {
+            return uses.acquire(wanted.volume(), target.toString(), wanted.user(), patience, wanted.mayBeStale());
+        } catch (VolumeRefused refused) {
+            throw (refused.reason() == VolumeRefused.Reason.UNKNOWN ? Status.NOT_FOUND : Status.UNAVAILABLE)
+                    .withDescription(refused.getMessage())
+                    .asException();
+        } catch (IOException notNow) {
+            throw Status.UNAVAILABLE
+                    .withDescription("the volume " + wanted.volume() + " waits for this machine's node, which may be"
+                            + " starting, catching up or cut off: " + notNow.getMessage())
+                    .asException();
+        }
+    }
+
+    /// Asks no node, so it also succeeds for a volume that does not exist: a refusal would keep the pod for ever.
+    void unpublish(VolumeName volume, Path given) throws StatusException, IOException, InterruptedException {
+        Optional<Path> found = real(given);
+        Path target = found.orElse(given);
+        begin(target);
+        try {
+            boolean isHeld = isHeld(volume, target);
+            while (kernel.at(target).filter(one -> isHeld || one.isOf(volume)).isPresent()) {
+                kernel.unbind(target);
+            }
+            uses.release(volume, target.toString());
+            if (kernel.at(target).isEmpty() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+                Files.delete(target);
+            }
+        } finally {
+            changing.remove(target);
+        }
+    }
+
+    /// Releases the uses whose mounts are gone: the driver was killed between two steps, or somebody has unmounted
+    /// them.
+    void releaseUnmounted() throws IOException, InterruptedException {
+        for (Mounts.Held held : uses.held()) {
+            Path target = Path.of(held.id());
+            if (changing.add(target)) {
+                try {
+                    if (kernel.at(target).isEmpty()) {
+                        uses.release(held.name(), held.id());
+                    }
+                } finally {
+                    changing.remove(target);
+                }
+            }
+        }
+    }
+
+    /// Records a use for each mount that has none, as after the loss of the local list.
+    ///
+    /// @param pods the kubelet's directory with the targets, which all have the name `mount`
+    void adoptMounted(Path pods) throws IOException {
+        List<Volume> known = volumes.list();
+        for (Bound bound : kernel.all()) {
+            for (Volume volume : known) {
+                if (bound.target().startsWith(pods)
+                        && bound.target().endsWith("mount")
+                        && bound.root().endsWith("/" + volume.name().path())
+                        && volume.state() == Volume.State.LIVE
+                        && !isHeld(volume.name(), bound.target())) {
+                    adopt(volume, bound.target());
+                }
+            }
+        }
+    }
+
+    /// If the pod ends meanwhile, [#releaseUnmounted] releases the use.
+    private void adopt(Volume volume, Path target) throws IOException {
+        String id = target.toString();
+        String user = volume.uses().stream()
+                .filter(use -> use.id().equals(id))
+                .map(Volume.Use::user)
+                .findFirst()
+                .orElse(Publication.UNKNOWN_USER);
+        uses.hold(volume.name(), id, user);
+    }
+
+    private boolean isHeld(VolumeName volume, Path target) throws IOException {
+        return uses.held().stream()
+                .anyMatch(held -> held.name().equals(volume) && held.id().equals(target.toString()));
+    }
+
+    private void begin(Path target) throws StatusException {
+        if (!changing.add(target)) {
+            throw Status.ABORTED
+                    .withDescription("another call for " + target + " is under way")
+                    .asException();
+        }
+    }
+
+    /// @return as the kernel names the target; empty if its parent does not exist
+    private static Optional<Path> real(Path target) throws IOException {
+        Path parent = target.resolveSibling("");
+        return Files.isDirectory(parent)
+                ? Optional.of(parent.toRealPath().resolve(target.getFileName()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import dev.lockstep.interfaces.volumes.Volume;
+import dev.lockstep.interfaces.volumes.VolumeName;
+import dev.lockstep.interfaces.volumes.VolumeRefused;
+import dev.lockstep.interfaces.volumes.Volumes;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/// Gives each waiting claim a volume and a PersistentVolume, and removes both when the claim is deleted. Every step is
+/// idempotent, so a round may break off anywhere, and an old leader may run one beside the new leader. One thread.
+///
+/// A claim takes over the volume of an earlier claim of its name if that is live and has no PersistentVolume, as after
+/// `lockstep volumes restore`.
+final class Provisioner {
+    private static final Logger log = LoggerFactory.getLogger(Provisioner.class);
+
+    private final KubernetesApi api;
+    private final Volumes volumes;
+    private final PodNode node;
+    private final ObjectEvents events;
+
+    Provisioner(KubernetesApi api, Volumes volumes, PodNode node, InstantSource clock) {
+        this.api = api;
+        this.volumes = volumes;
+        this.node = node;
+        this.events = new ObjectEvents(api, clock);
+    }
+
+    /// The failure of one claim or volume becomes its Event, and holds up no other.
+    void round() throws IOException, InterruptedException {
+        List<Claim> waiting = Claim.waiting(api);
+        List<PersistentVolume> existing = PersistentVolume.list(api);
+        for (Claim claim : waiting) {
+            try {
+                provision(claim, existing);
+            } catch (IOException | IllegalArgumentException failed) {
+                warn(claim.reference(), "ProvisioningFailed", failed);
+            }
+        }
+        for (PersistentVolume released : existing) {
+            try {
+                if (released.isToBeRemoved()) {
+                    remove(released, existing);
+                }
+            } catch (IOException | IllegalArgumentException failed) {
+                warn(released.reference(), "VolumeFailedDelete", failed);
+            }
+        }
+    }
+
+    private void warn(Map<String, String> about, String reason, Exception failure) throws InterruptedException {
+        try {
+            events.warn(about, reason, String.valueOf(failure.getMessage()));
+        } catch (IOException unwritten) {
+            // A namespace that is being deleted takes no Events.
+            log.atWarn()
+                    .addKeyValue("object", about.get("name"))
+                    .addKeyValue("message", failure.getMessage())
+                    .addKeyValue("cause", unwritten.getMessage())
+                    .log("an Event cannot be written");
+        }
+    }
+
+    private void provision(Claim claim, List<PersistentVolume> existing) throws IOException, InterruptedException {
+        if (existing.stream().anyMatch(one -> one.name().equals(claim.persistentVolumeName()))) {
+            return;
+        }
+        JsonNode storageClass = api.find("/apis/storage.k8s.io/v1/storageclasses/" + claim.className())
+                .orElseThrow(() -> new IOException("the storage class " + claim.className() + " does not exist"));
+        Optional<String> refusal = claim.refusal().or(() -> refusal(storageClass));
+        if (refusal.isPresent()) {
+            throw new IllegalArgumentException(refusal.get());
+        }
+        Optional<VolumeName> earlier = earlier(claim, existing);
+        VolumeName volume = earlier.orElseGet(claim::newVolume);
+        if (storageClass.path("parameters").path(Volumes.ORDERED).asString("").equals("true")) {
+            volumes.order(volume);
+        }
+        if (earlier.isEmpty()) {
+            create(volume, claim);
+        }
+        TopDirectory.openIfNew(volumes.directory(volume));
+        node.commit(volume.path());
+        if (api.create(PersistentVolume.COLLECTION, PersistentVolume.describe(claim, storageClass, volume))) {
+            log.atInfo().addKeyValue("volume", volume.text()).log("a claim has got its volume");
+            events.note(
+                    claim.reference(),
+                    "ProvisioningSucceeded",
+                    (volume.equals(claim.newVolume()) ? "made the volume " : "took over the volume ") + volume.text());
+        }
+    }
+
+    /// The claim may have been served and deleted since it was listed. Its volume must then stay restorable.
+    private void create(VolumeName volume, Claim claim) throws IOException {
+        if (volumes.find(volume).filter(one -> one.state() != Volume.State.LIVE).isPresent()) {
+            throw new IOException("the volume " + volume + " was removed: lockstep volumes restore " + volume);
+        }
+        volumes.create(volume, claim.labels());
+    }
+
+    private static Optional<String> refusal(JsonNode storageClass) {
+        return storageClass.path("parameters").properties().stream()
+                .filter(one -> !Set.of(Publication.STALE_START, Volumes.ORDERED).contains(one.getKey())
+                        || !one.getValue().asString("").matches("true|false"))
+                .findFirst()
+                .map(wrong -> "the storage class has the parameter " + wrong.getKey() + ": " + wrong.getValue()
+                        + "; Lockstep knows only " + Publication.STALE_START + " and " + Volumes.ORDERED
+                        + ", with \"true\" or \"false\"");
+    }
+
+    /// Of several volumes, that of the newest claim.
+    private Optional<VolumeName> earlier(Claim claim, List<PersistentVolume> existing)
+            throws IOException, InterruptedException {
+        return volumes.list().stream()
+                .filter(one -> one.state() == Volume.State.LIVE
+                        && claim.qualifiedName().equals(one.labels().get(Claim.LABEL))
+                        && !one.name().equals(claim.newVolume())
+                        && existing.stream()
+                                .noneMatch(other ->
+                                        other.handle().equals(one.name().text())))
+                .max(Comparator.comparing(one -> one.labels().getOrDefault(Claim.CREATED_LABEL, "")))
+                .map(Volume::name);
+    }
+
+    /// The volume is removed first, so the PersistentVolume remains as the reminder of unfinished work.
+    private void remove(PersistentVolume released, List<PersistentVolume> existing)
+            throws IOException, InterruptedException {
+        // The list may be minutes old: the policy may be Retain by now, or the volume removed and restored.
+        boolean isStillDue = api.find(released.path())
+                .map(PersistentVolume::new)
+                .filter(now -> now.uid().equals(released.uid()) && now.isToBeRemoved())
+                .isPresent();
+        if (!isStillDue) {
+            return;
+        }
+        boolean isShared =
+                existing.stream().anyMatch(other -> other.handle().equals(released.handle()) && !other.isToBeRemoved());
+        if (!isShared) {
+            removeVolume(new VolumeName(released.handle()));
+        }
+        api.delete(released.path(), released.uid());
+    }
+
+    private void removeVolume(VolumeName volume) throws IOException, InterruptedException {
+        try {
+            volumes.remove(volume);
+            log.atInfo().addKeyValue("volume", volume.text()).log("removed the volume of a deleted claim");
+        } catch (VolumeRefused refused) {
+            if (refused.reason() != VolumeRefused.Reason.UNKNOWN) {
+                throw refused;
+            }
+        }
+    }
+}

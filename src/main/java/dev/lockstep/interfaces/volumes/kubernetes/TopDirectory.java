@@ -1,0 +1,42 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// Sets the rights of a volume's own directory, never of its files. The node replicates them like any change.
+final class TopDirectory {
+    private static final int MODE_BITS = 07777;
+    private static final int NEW = 0755;
+    private static final int OPEN_TO_ALL = 0777;
+    private static final int SETGID_AND_GROUP = 02070;
+
+    private TopDirectory() {}
+
+    /// Lets pods of any user write. A directory that has files, or other rights than a new one, stays as it is.
+    static void openIfNew(Path top) throws IOException {
+        try (Stream<Path> entries = Files.list(top)) {
+            if (mode(top) == NEW && entries.findAny().isEmpty()) {
+                Files.setAttribute(top, "unix:mode", OPEN_TO_ALL, NOFOLLOW_LINKS);
+            }
+        }
+    }
+
+    /// Gives it to a pod's `fsGroup`, which new files then inherit.
+    static void giveTo(Path top, int group) throws IOException {
+        if ((int) Files.getAttribute(top, "unix:gid", NOFOLLOW_LINKS) != group) {
+            Files.setAttribute(top, "unix:gid", group, NOFOLLOW_LINKS);
+        }
+        int mode = mode(top);
+        if ((mode & SETGID_AND_GROUP) != SETGID_AND_GROUP) {
+            Files.setAttribute(top, "unix:mode", mode | SETGID_AND_GROUP, NOFOLLOW_LINKS);
+        }
+    }
+
+    private static int mode(Path top) throws IOException {
+        return (int) Files.getAttribute(top, "unix:mode", NOFOLLOW_LINKS) & MODE_BITS;
+    }
+}

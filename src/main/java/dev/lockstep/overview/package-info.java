@@ -1,8 +1,0 @@
-/// The state of the whole cluster in a few sentences, and a stream of its changes. In: the reports of all members,
-/// and commits. Out: one verdict, one line for each member, and events.
-///
-/// May use `catalog`, `cluster`, `consensus`, `linux`, `node`, `verify` and `wire`.
-@NullMarked
-package dev.lockstep.overview;
-
-import org.jspecify.annotations.NullMarked;

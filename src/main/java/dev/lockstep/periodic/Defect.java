@@ -1,8 +1,0 @@
-package dev.lockstep.periodic;
-
-/// A programming error that has ended a background thread. The message names the thread and the cause.
-public final class Defect extends RuntimeException {
-    public Defect(Thread ended, Throwable cause) {
-        super("a defect in the thread " + ended.getName() + ": " + cause, cause);
-    }
-}

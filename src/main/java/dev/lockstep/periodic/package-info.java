@@ -1,6 +1,0 @@
-/// Work that repeats or waits: background loops, polling, backoff and futures. In: a round of work or a condition,
-/// and the times. Out: the result, or a [dev.lockstep.periodic.Defect] if a loop's round throws.
-@NullMarked
-package dev.lockstep.periodic;
-
-import org.jspecify.annotations.NullMarked;

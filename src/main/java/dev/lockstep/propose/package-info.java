@@ -1,5 +1,0 @@
-/// Sends proposals to the cluster until they are decided.
-@NullMarked
-package dev.lockstep.propose;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/// Reads the catalog for people and programs: listings, histories, changes, searches and archives. In: the catalog's
-/// records and the contents of all nodes. Out: answers. Changes nothing.
-///
-/// May use `catalog`, `consensus`, `content`, `index`, `replica` and `transfer`.
-@NullMarked
-package dev.lockstep.query;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,79 @@
+package dev.lockstep.replication.materialize;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.replication.reconcile.Disk;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the path of a [DiskName].
+public record Locations(Disk disk, FolderRoot folder) {
+    /// @return null if a directory above is missing
+    public @Nullable Location of(DiskName diskName) {
+        RelativePath path = path(diskName);
+        return path == null ? null : new Location(folder, path, true);
+    }
+
+    /// Why nothing can be changed at a disk name now; null if it can.
+    public @Nullable String obstacle(DiskName diskName) {
+        boolean isReserved = FolderRoot.RESERVED.contains(diskName.name());
+        RelativePath path = isReserved || folder.disks().reason() != null ? path(diskName) : null;
+        if (path == null) {
+            return null;
+        }
+        return isReserved && folder.disks().isReserved(folder, path)
+                ? "the name is reserved for Lockstep at the top of a disk"
+                : folder.disks().reason(path);
+    }
+
+    /// @return null if a directory above is missing
+    public @Nullable RelativePath path(DiskName diskName) {
+        return disk.path(diskName);
+    }
+
+    interface Action {
+        StepResult run(Location at) throws IOException;
+    }
+
+    /// Runs a step at a disk name, and turns a failure into its result.
+    StepResult act(DiskName diskName, Action action) {
+        Location at = of(diskName);
+        if (at == null) {
+            return new StepResult.Changed(RelativePath.ROOT);
+        }
+        String obstacle = obstacle(diskName);
+        return obstacle == null ? act(at, action) : new StepResult.Refused(at.path(), obstacle);
+    }
+
+    static StepResult act(Location at, Action action) {
+        try {
+            return action.run(at);
+        } catch (FolderException refused) {
+            return switch (refused.errno()) {
+                case EXISTS, NOT_FOUND, NOT_DIRECTORY, IS_DIRECTORY, NOT_REGULAR, LOOP ->
+                    new StepResult.Changed(at.path());
+                default -> new StepResult.Refused(at.path(), refused.reason());
+            };
+        } catch (IOException refused) {
+            return new StepResult.Refused(at.path(), String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /// Whether a directory holds only files that are never replicated, such as sockets.
+    static boolean holdsUnsupportedOnly(Location directory) throws IOException {
+        for (DirectoryItem item : directory.root().list(directory.path())) {
+            Stamp stamp =
+                    item.isNameable() ? directory.root().stat(directory.path().child(item.name())) : null;
+            if (stamp != null && stamp.kind() != Kind.SPECIAL) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

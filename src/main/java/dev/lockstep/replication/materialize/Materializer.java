@@ -1,0 +1,279 @@
+package dev.lockstep.replication.materialize;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the steps that change the folder. Each step compares the file with its observation, records its intent in the
+/// index, and only then changes the file. A file is replaced atomically:
+///
+/// 1. [Staging] writes the whole revision, with its attributes, on the same disk.
+/// 2. The two files are exchanged by renameat2(2). On a file system without it, the name is briefly missing.
+/// 3. The displaced file is checked under a [ReadLease]. If a program has changed it or has it open for writing, the
+///    exchange is undone. An open file is tried again with a backoff of up to 2 s, until it is closed.
+/// 4. It becomes history. If it is larger than 1 MiB or got no lease, [DoubtfulFiles] checks it for late writes.
+///
+/// [NewEntries], [Moves] and [Removals] run the other steps; [Appends] continues a grown file in place. Placed files
+/// are durable at the next sync point. Owned by the control loop.
+public final class Materializer {
+    private static final int UNDONE_FILES_MAX = 1000;
+    /// After so many undone exchanges a file is leased before the next one, not only after it.
+    private static final int UNDONE_EXCHANGES_MAX = 3;
+
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Owners owners;
+    private final Locations locations;
+    private final Staging staging;
+    private final TakenOut takenOut;
+
+    private final Appends appends;
+    private final Moves moves;
+    private final NewEntries created;
+    private final Removals removals;
+    /// How often a file was exchanged and put back, because a program had it open for writing.
+    private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
+
+    /// Whether a directory holds only ignored files.
+    @FunctionalInterface
+    public interface IgnoredContents {
+        boolean isHeldBy(RelativePath directory) throws IOException;
+    }
+
+    public Materializer(
+            FolderIndex index,
+            Observation observation,
+            Owners owners,
+            Locations locations,
+            Staging staging,
+            DoubtfulFiles doubtful,
+            IgnoredContents ignored) {
+        this.index = index;
+        this.observation = observation;
+        this.owners = owners;
+        this.locations = locations;
+        this.staging = staging;
+        this.takenOut = doubtful.takenOut();
+
+        this.appends = new Appends(index, observation, takenOut.contents(), new HashSet<>());
+        this.removals = new Removals(index, observation, locations, staging, doubtful, ignored);
+        this.created = new NewEntries(index, observation, owners, locations, staging, ignored);
+        this.moves = new Moves(index, observation, locations, staging, created::place);
+    }
+
+    /// Changes an existing file.
+    public StepResult run(Step.OnItem step) {
+        StepResult result = locations.act(step.item().diskName(), at -> switch (step) {
+            case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
+            case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
+            case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
+            case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
+            case Step.Exchange exchange -> moves.exchange(exchange, at);
+            case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
+            case Step.Remove(Item item) -> removals.remove(item, at);
+        });
+        if (result instanceof StepResult.Changed) {
+            moves.missIfGone(step.item().inode());
+        }
+        return result;
+    }
+
+    static StepResult changed(Location at) {
+        return new StepResult.Changed(at.path());
+    }
+
+    public Locations locations() {
+        return locations;
+    }
+
+    public Removals removals() {
+        return removals;
+    }
+
+    public NewEntries created() {
+        return created;
+    }
+
+    /// Compares inode, kind, size and mtime, but not the ctime, which a rename changes.
+    static boolean isSame(Stamp now, Stamp before) {
+        boolean isDirectory = before.kind() == Kind.DIRECTORY;
+        return now.isSameInode(before)
+                && now.kind() == before.kind()
+                && (isDirectory || (now.sizeBytes() == before.sizeBytes() && now.mtimeNanos() == before.mtimeNanos()));
+    }
+
+    static boolean isUnchanged(@Nullable Stamp now, Item item) {
+        return now != null
+                && (item.content().isDirectory() ? isSame(now, item.stamp()) : now.isUnchangedSince(item.stamp()));
+    }
+
+    // --- existing files ---
+
+    /// Exchanges the files first and checks the old one afterwards: a lease on a file under its own name makes
+    /// programs fail that open it.
+    private StepResult replace(Item item, Entry by, boolean isGrown, Location at) throws IOException {
+        IndexRecord before = index.record(item.inode());
+        Stamp now = at.root().stat(at.path());
+        if (before == null || now == null || !isUnchanged(now, item)) {
+            return changed(at);
+        }
+        StepResult appended = isGrown ? appends.run(item, before, by, at) : null;
+        if (appended != null) {
+            return appended;
+        }
+        if (undoneExchanges.getOrDefault(item.inode(), 0) >= UNDONE_EXCHANGES_MAX
+                && ReadLease.isOpen(at, item.content())) {
+            return new StepResult.Busy(at.path());
+        }
+        Staging.Staged staged =
+                staging.stage(by, at, item.content(), before.revision(), Owners.like(by.attributes(), now, at));
+        if (staged == null) {
+            return created.missing(by, at);
+        }
+        Location out = staged.at();
+        IndexRecord record = NewEntries.record(by, item.diskName(), staged.stamp());
+        if (!isUnchanged(at.root().stat(at.path()), item)) {
+            staging.giveBack(by.content(), staged);
+            return changed(at);
+        }
+        index.put(record);
+        try {
+            Renames.exchange(at, out, staging.another(out), takenOut::giveBack);
+        } catch (FolderException refused) {
+            index.removeLater(record.inode());
+            index.put(before);
+            staging.giveBack(by.content(), staged);
+            throw refused;
+        }
+        FailPoint.PLACING_EXCHANGED.pass();
+        Stamp displaced = out.root().stat(out.path());
+        ReadLease.State found = ReadLease.State.CHANGED;
+        try {
+            if (displaced != null && isSame(displaced, item.stamp())) {
+                found = ReadLease.stateOf(out, item.content());
+            }
+        } finally {
+            if (!found.mayStayOut()) {
+                undo(before, record, staged, at);
+            }
+        }
+        if (displaced == null || !found.mayStayOut()) {
+            return found == ReadLease.State.OPEN ? busy(before, at) : changed(at);
+        }
+        undoneExchanges.remove(item.inode());
+        index.remove(before.inode());
+        observation.settle(before.inode());
+        created.placed(record, at.root().stat(at.path()));
+        FailPoint.PLACING_RECORDED.pass();
+        NewEntries.announce(at, staged.stamp());
+        // For programs that watch the file itself, not its directory.
+        NewEntries.announce(out, displaced);
+        if (item.content().equals(by.content())) {
+            out.root().unlink(out.path());
+        } else {
+            removals.keep(before, at.path(), out, displaced, found == ReadLease.State.AS_EXPECTED);
+        }
+        return new StepResult.Done();
+    }
+
+    private StepResult busy(IndexRecord record, Location at) throws IOException {
+        created.placed(record, at.root().stat(at.path()));
+        if (undoneExchanges.size() >= UNDONE_FILES_MAX) {
+            undoneExchanges.clear();
+        }
+        undoneExchanges.merge(record.inode(), 1, Integer::sum);
+        return new StepResult.Busy(at.path());
+    }
+
+    /// The displaced file was edited or is open, so exchange the two again. If that displaces a third file, a
+    /// program has replaced ours: then exchange once more, and give the older file a new name.
+    private void undo(IndexRecord before, IndexRecord placed, Staging.Staged staged, Location at) throws IOException {
+        Location from = staged.at();
+        boolean isUndone = false;
+        for (int turn = 0; turn < 2 && !isUndone; turn++) {
+            try {
+                Renames.exchange(at, from, staging.another(from), takenOut::giveBack);
+            } catch (FolderException gone) {
+                break;
+            }
+            Stamp out = from.root().stat(from.path());
+            isUndone = out != null && out.isSameInode(staged.stamp());
+        }
+        // While our file is still staged: after a kill, its record alone would look like a deletion by a user.
+        index.removeLater(placed.inode());
+        index.put(before);
+        // A program may have opened our file while it had the name.
+        Stamp ours = isUndone ? from.root().stat(from.path()) : null;
+        ReadLease.State state = ours != null && isSame(ours, staged.stamp())
+                ? ReadLease.stateOf(from, placed.content())
+                : ReadLease.State.CHANGED;
+        switch (state) {
+            // A received content may be one of the copies that made its commit durable.
+            case AS_EXPECTED, UNREAD -> staging.giveBack(placed.content(), staged);
+            case DOUBTFUL -> from.root().unlink(from.path());
+            case OPEN, CHANGED -> takenOut.giveBack(from, at.path());
+        }
+    }
+
+    private StepResult setAttributes(Item item, Attributes to, Location at) throws IOException {
+        IndexRecord record = index.record(item.inode());
+        Stamp now = at.root().statWithLists(at.path());
+        if (record == null || now == null || !isUnchanged(now, item)) {
+            return changed(at);
+        }
+        IndexRecord base = record.resumed(item.diskName(), item.attributes());
+        index.put(base.intending(base.diskName(), to));
+        Attributes wanted = Owners.keepingOwnBits(to, item.attributes(), now);
+        Stamp given = owners.hasNumbersOf(wanted, now)
+                ? now
+                : owners.give(wanted, now, Owners.like(to, now, at), at.root().rights(at.path(), now));
+        if (!item.content().isDirectory()) {
+            at.root().setMtime(at.path(), to.mtimeNanos());
+        }
+        Stamp after = at.root().statWithLists(at.path());
+        if (after != null
+                && after.isSameInode(now)
+                && !after.isAllowedAs(given)
+                && after.isAllowedAs(given.allowing(now))) {
+            // A program has set the old permissions again, or the file system cannot store the new ones.
+            owners.give(wanted, after, Owners.like(to, now, at), at.root().rights(at.path(), after));
+            after = at.root().statWithLists(at.path());
+        }
+        if (after == null || isChangedMeanwhile(to, now, given, after)) {
+            index.put(base);
+            return changed(at);
+        }
+        index.put(base.with(to).seen(after, false));
+        observation.settle(item.inode());
+        return new StepResult.Done();
+    }
+
+    /// Whether a program changed the file while its attributes were set. Permissions that kept their old value do
+    /// not count: the file system may be unable to store the new one.
+    private static boolean isChangedMeanwhile(Attributes wanted, Stamp before, Stamp given, Stamp after) {
+        boolean isTime = after.attributes().mtimeNanos() == wanted.mtimeNanos();
+        boolean isAllowed = after.isAllowedAs(given) || after.isAllowedAs(given.allowing(before));
+        return !after.isSameInode(given) || after.sizeBytes() != given.sizeBytes() || !isTime || !isAllowed;
+    }
+}

@@ -1,0 +1,255 @@
+package dev.lockstep.replication.materialize;
+
+import static dev.lockstep.replication.materialize.Materializer.changed;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Takes deleted entries out of the folder, and files into the history. A file leaves under a lease, and only if it is
+/// as it was observed. Owned by the control loop.
+public final class Removals {
+    /// Records of removed files that a kill may leave: too few for the next start to take them for a lost folder.
+    private static final int UNWRITTEN_MAX = 64;
+
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Locations locations;
+    private final Staging staging;
+    private final DoubtfulFiles doubtful;
+    private final TakenOut takenOut;
+    private final Materializer.IgnoredContents ignored;
+    private long removed;
+
+    Removals(
+            FolderIndex index,
+            Observation observation,
+            Locations locations,
+            Staging staging,
+            DoubtfulFiles doubtful,
+            Materializer.IgnoredContents ignored) {
+        this.index = index;
+        this.observation = observation;
+        this.locations = locations;
+        this.staging = staging;
+        this.doubtful = doubtful;
+        this.takenOut = doubtful.takenOut();
+        this.ignored = ignored;
+    }
+
+    StepResult remove(Item item, Location at) throws IOException {
+        if (item.content().isDirectory()) {
+            return index.record(item.inode()) != null && Moves.isThere(item, at)
+                    ? removeDirectory(item, at)
+                    : changed(at);
+        }
+        return removeFile(item, at, at.path());
+    }
+
+    /// @param path that the file has in the folder, or had before its directory left
+    private StepResult removeFile(Item item, Location at, RelativePath path) throws IOException {
+        IndexRecord record = index.record(item.inode());
+        if (record == null) {
+            return new StepResult.Changed(path);
+        }
+        Location out = staging.removed(item.content(), record, at);
+        Stamp displaced;
+        boolean isCertain;
+        try (ReadLease lease = new ReadLease(at, item.content(), !at.isInFolder())) {
+            if (lease.isBusy()) {
+                return new StepResult.Busy(path);
+            }
+            if (!Materializer.isUnchanged(at.root().stat(at.path()), item)) {
+                return new StepResult.Changed(path);
+            }
+            at.root().rename(at.path(), out.root(), out.path(), RenameMode.REPLACE);
+            FailPoint.PLACING_REMOVED.pass();
+            displaced = out.root().stat(out.path());
+            if (displaced == null || !Materializer.isSame(displaced, item.stamp()) || lease.hasBlockedWriter()) {
+                putBack(out, at, path);
+                return new StepResult.Changed(path);
+            }
+            isCertain = lease.isCertain();
+        }
+        forget(record);
+        keep(record, path, out, displaced, isCertain);
+        FailPoint.PLACING_DELETED.pass();
+        return new StepResult.Done();
+    }
+
+    private void putBack(Location out, Location at, RelativePath path) throws IOException {
+        try {
+            Renames.toFree(out, at);
+        } catch (FolderException taken) {
+            takenOut.giveBack(out, path);
+        }
+    }
+
+    private void forget(IndexRecord record) {
+        index.removeLater(record.inode());
+        if (record.isSpare() || record.content().isDirectory() || ++removed % UNWRITTEN_MAX == 0) {
+            index.write();
+        }
+        observation.settle(record.inode());
+    }
+
+    /// Moves the recorded file, which was taken from `path` to `out`, into the history.
+    void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
+        if (!isCertain && record.content() instanceof Content.File file) {
+            doubtful.add(new DoubtfulFiles.Displaced(out, file, record.id(), path), stamp);
+        } else if (record.isSpare()) {
+            takenOut.keepSpare(record.content(), out, stamp);
+        } else {
+            takenOut.keep(record.content(), out, stamp);
+        }
+    }
+
+    private StepResult removeDirectory(Item item, Location at) throws IOException {
+        try {
+            at.root().rmdir(at.path());
+        } catch (FolderException refused) {
+            boolean isNotEmpty = refused.errno() == Errno.NOT_EMPTY || refused.errno() == Errno.EXISTS;
+            if (!isNotEmpty) {
+                throw refused;
+            }
+            if (!ignored.isHeldBy(at.path())) {
+                return Locations.holdsUnsupportedOnly(at)
+                        ? new StepResult.Refused(at.path(), "it holds files that are never replicated, such as sockets")
+                        : changed(at);
+            }
+            // It keeps its ignored files, and is ignored itself from now on.
+        }
+        index.remove(item.inode());
+        observation.settle(item.inode());
+        return new StepResult.Done();
+    }
+
+    // --- whole trees ---
+
+    /// Takes a directory out by one rename, so that programs find all of it or nothing, and then empties it. If a
+    /// program has written there in that moment, the directory returns with those files. After a kill the next
+    /// start returns it.
+    ///
+    /// @return the result of each step; none if the tree has stayed, because it holds an uncommitted, ignored or
+    ///     open file, or because that cannot be ruled out
+    public List<StepResult> removeWhole(Step.RemoveTree tree) {
+        Item top = tree.top();
+        Location at = locations.of(top.diskName());
+        IndexRecord record = index.record(top.inode());
+        Map<Inode, RelativePath> paths = at == null ? Map.of() : paths(tree);
+        try {
+            if (at == null
+                    || record == null
+                    || locations.obstacle(top.diskName()) != null
+                    || !isAsPlanned(tree, at, paths)) {
+                return List.of();
+            }
+            Location out = staging.removedTree(record);
+            at.root().rename(at.path(), out.root(), out.path(), RenameMode.REPLACE);
+            FailPoint.PLACING_TREE.pass();
+            return empty(tree, at, out, paths);
+        } catch (IOException refused) {
+            // The single steps report the reason.
+            return List.of();
+        }
+    }
+
+    /// Below the top of the tree.
+    private static Map<Inode, RelativePath> paths(Step.RemoveTree tree) {
+        Map<Inode, RelativePath> paths = new HashMap<>();
+        for (Step.Remove step : tree.steps().reversed()) {
+            RelativePath directory = paths.get(step.item().diskName().directory());
+            paths.put(
+                    step.item().inode(),
+                    directory == null
+                            ? RelativePath.ROOT
+                            : directory.child(step.item().diskName().name()));
+        }
+        return paths;
+    }
+
+    private static Location below(Location top, RelativePath path) {
+        Location at = top;
+        for (Name name : path.names()) {
+            at = at.child(name);
+        }
+        return at;
+    }
+
+    private boolean isAsPlanned(Step.RemoveTree tree, Location top, Map<Inode, RelativePath> paths) throws IOException {
+        Map<Inode, Integer> entries = new HashMap<>();
+        for (Step.Remove step : tree.steps()) {
+            Item item = step.item();
+            Location at = below(top, Objects.requireNonNull(paths.get(item.inode())));
+            entries.merge(item.diskName().directory(), 1, Integer::sum);
+            if (item.inode().device() != Inode.ROOT.device()
+                    || !Materializer.isUnchanged(at.root().stat(at.path()), item)
+                    || !(item.content().isDirectory()
+                            ? at.root().list(at.path()).size() == entries.getOrDefault(item.inode(), 0)
+                            : isClosed(item, at))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Renaming one name of a file changes the stamp of its others.
+    private static boolean isClosed(Item file, Location at) throws IOException {
+        try (ReadLease lease = new ReadLease(at, file.content(), true)) {
+            return file.stamp().links() == 1 && lease.isCertain() && !lease.isBusy();
+        }
+    }
+
+    private List<StepResult> empty(Step.RemoveTree tree, Location top, Location out, Map<Inode, RelativePath> paths) {
+        List<StepResult> results = new ArrayList<>();
+        for (Step.Remove step : tree.steps()) {
+            Item item = step.item();
+            RelativePath inside = Objects.requireNonNull(paths.get(item.inode()));
+            Location at = below(out, inside);
+            results.add(Locations.act(
+                    below(top, inside),
+                    was -> item.content().isDirectory()
+                            ? removeEmptied(item, at, was)
+                            : removeFile(item, at, was.path())));
+        }
+        if (!(results.getLast() instanceof StepResult.Done)) {
+            results.set(results.size() - 1, Locations.act(top, _ -> {
+                takenOut.giveBack(out, top.path());
+                return changed(top);
+            }));
+        }
+        return results;
+    }
+
+    private StepResult removeEmptied(Item directory, Location at, Location was) throws IOException {
+        IndexRecord record = index.record(directory.inode());
+        if (record == null
+                || !Moves.isThere(directory, at)
+                || !at.root().list(at.path()).isEmpty()) {
+            return changed(was);
+        }
+        at.root().rmdir(at.path());
+        forget(record);
+        return new StepResult.Done();
+    }
+}

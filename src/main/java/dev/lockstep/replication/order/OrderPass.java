@@ -1,0 +1,209 @@
+package dev.lockstep.replication.order;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One pass over the pending changes of one side: sorts them, and asks [OrderRules] about each in turn.
+///
+/// A node does not see every version. If a file is saved twice before it is read or placed, its last version
+/// substitutes for the first, and the changes in between may depend on either. Two rules keep that safe:
+///
+/// - A symlink or a deletion comes after every version that substitutes for an earlier one.
+/// - In an ordered directory, changes whose spans overlap form a batch. None of them proceeds before all can.
+public final class OrderPass<K> {
+    /// The changes of a larger batch proceed one by one, so that a directory that is never quiet still makes progress.
+    public static final int BATCH_MAX = 4096;
+
+    private final List<Turn<K>> turns;
+    private final Predecessors earlier = new Predecessors();
+    private final long nowNanos;
+    private OptionalLong retryAt = OptionalLong.empty();
+
+    /// A change with its place in the pass.
+    public static final class Turn<K> {
+        private final PendingChange<K> change;
+        private Completion position;
+        private @Nullable Batch batch;
+
+        private Turn(PendingChange<K> change) {
+            this.change = change;
+            this.position = change.span().last();
+        }
+
+        public PendingChange<K> change() {
+            return change;
+        }
+
+        /// Is equal for the changes of one batch; empty for a change that is in none.
+        public Optional<Batch> batch() {
+            return Optional.ofNullable(batch);
+        }
+    }
+
+    /// Two or more changes in an ordered directory that belong into one commit.
+    public static final class Batch {
+        private final RelativePath directory;
+        private final int size;
+        private final List<Obstacle> obstacles;
+
+        private Batch(RelativePath directory, int size, List<Obstacle> obstacles) {
+            this.directory = directory;
+            this.size = size;
+            this.obstacles = obstacles;
+        }
+
+        public int size() {
+            return size;
+        }
+    }
+
+    /// @param changes      those with the same position keep their order
+    /// @param holdsItsBatch whether a change with such an obstacle also holds the earlier changes of its batch
+    public OrderPass(List<PendingChange<K>> changes, Predicate<HoldReason> holdsItsBatch, long nowNanos) {
+        this.nowNanos = nowNanos;
+        this.turns = new ArrayList<>(changes.size());
+        Map<RelativePath, List<Turn<K>>> byDirectory = new HashMap<>();
+        for (PendingChange<K> change : changes) {
+            turns.add(new Turn<>(change));
+            if (change.ordered().isPresent() && change.kind() != ChangeKind.OPEN_FILE) {
+                byDirectory
+                        .computeIfAbsent(change.ordered().get(), _ -> new ArrayList<>())
+                        .add(turns.getLast());
+            }
+        }
+        moveBehindSubstitutes(turns, turn -> turn.change.ordered().isEmpty());
+        List<Turn<K>> links = byDirectory.isEmpty()
+                ? List.of()
+                : turns.stream()
+                        .filter(turn -> turn.change.kind() == ChangeKind.SYMLINK
+                                && turn.change.ordered().isEmpty())
+                        .toList();
+        byDirectory.forEach((directory, members) -> {
+            // The deletions in the directory also wait for symlinks outside of it.
+            moveBehindSubstitutes(
+                    Stream.concat(members.stream(), links.stream()).toList(),
+                    turn -> turn.change.ordered().isPresent());
+            formBatches(directory, members, holdsItsBatch);
+        });
+        turns.sort(OrderPass::compare);
+    }
+
+    private static int compare(Turn<?> one, Turn<?> other) {
+        int order = one.position.compareTo(other.position);
+        order = order != 0 ? order : Integer.compare(rank(one), rank(other));
+        return order != 0
+                ? order
+                : one.change.span().last().compareTo(other.change.span().last());
+    }
+
+    /// New data comes first, then the symlinks that lead to it, and then the deletion of the old data.
+    private static int rank(Turn<?> turn) {
+        return turn.change.kind() == ChangeKind.DELETION ? 2 : turn.change.kind() == ChangeKind.SYMLINK ? 1 : 0;
+    }
+
+    private static <K> void moveBehindSubstitutes(List<Turn<K>> all, Predicate<Turn<K>> isMovable) {
+        int rankMax = all.stream().mapToInt(OrderPass::rank).max().orElse(0);
+        for (int rank = 1; rank <= rankMax; rank++) {
+            List<Turn<K>> moved = new ArrayList<>();
+            List<Turn<K>> substitutes = new ArrayList<>();
+            for (Turn<K> turn : all) {
+                if (rank(turn) == rank && isMovable.test(turn) && !turn.position.isListed()) {
+                    moved.add(turn);
+                } else if (rank(turn) < rank
+                        && turn.change.kind() != ChangeKind.SKIPPED
+                        && turn.change.kind() != ChangeKind.OPEN_FILE) {
+                    substitutes.add(turn);
+                }
+            }
+            if (!moved.isEmpty()) {
+                moveBehind(moved, substitutes);
+            }
+        }
+    }
+
+    /// Sweeps over both lists in the order of their events.
+    private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
+
+        moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
+        substitutes.sort(Comparator.comparing(turn -> turn.change.span().first(), Completion.BY_EVENT));
+        Completion latest = Completion.EARLIEST;
+        int next = 0;
+        for (Turn<K> turn : moved) {
+            while (next < substitutes.size()
+                    && substitutes.get(next).change.span().first().mayPrecede(turn.position)) {
+                latest = latest.max(substitutes.get(next++).position);
+            }
+            turn.position = turn.position.max(latest);
+        }
+    }
+
+    private static <K> void formBatches(
+            RelativePath directory, List<Turn<K>> members, Predicate<HoldReason> holdsItsBatch) {
+        members.sort(Comparator.comparing(turn -> turn.change.span().first()));
+        for (int from = 0, to = 1; from < members.size(); from = to++) {
+            Completion end = members.get(from).position;
+            while (to < members.size() && !members.get(to).change.span().first().isWellAfter(end)) {
+                end = end.max(members.get(to++).position);
+            }
+            List<Turn<K>> together = members.subList(from, to);
+            if (together.size() > 1 && together.size() <= BATCH_MAX) {
+                List<Obstacle> obstacles = together.stream()
+                        .flatMap(turn -> turn.change.obstacle().stream()
+                                .map(one -> new Obstacle(
+                                        one.path(),
+                                        one.reason(),
+                                        one.isSlow() || turn.change.pace() == PendingChange.Pace.SLOW)))
+                        .filter(obstacle -> holdsItsBatch.test(obstacle.reason()))
+                        .collect(Collectors.toCollection(ArrayList::new));
+                Batch batch = new Batch(directory, together.size(), obstacles);
+                together.forEach(turn -> turn.batch = batch);
+            }
+        }
+    }
+
+    /// The changes in the order in which [#decide] has to be asked about them.
+    public List<Turn<K>> turns() {
+        return turns;
+    }
+
+    public OrderVerdict decide(Turn<K> turn) {
+        Batch batch = turn.batch;
+        if (batch != null) {
+            batch.obstacles.forEach(obstacle -> earlier.holdOrderedDirectory(batch.directory, obstacle));
+            batch.obstacles.clear();
+        }
+        OrderVerdict verdict = OrderRules.decide(turn.change, earlier, nowNanos);
+        if (verdict instanceof OrderVerdict.Hold hold) {
+            earlier.add(turn.change, hold.cause(), nowNanos);
+            hold.retryAt().ifPresent(this::retryAt);
+        }
+        return verdict;
+    }
+
+    /// A change that was let through is still pending: its step has failed, or it needs another one.
+    public OrderVerdict.Hold failed(Turn<K> turn, HoldReason reason) {
+        Obstacle cause = new Obstacle(turn.change.path(), reason);
+        earlier.add(turn.change, cause, nowNanos);
+        return new OrderVerdict.Hold(reason, OptionalLong.empty(), cause);
+    }
+
+    private void retryAt(long nanos) {
+        retryAt = retryAt.isPresent() && retryAt.getAsLong() - nanos <= 0 ? retryAt : OptionalLong.of(nanos);
+    }
+
+    /// The earliest time at which a hold so far may end without an event.
+    public OptionalLong retryAt() {
+        return retryAt;
+    }
+}

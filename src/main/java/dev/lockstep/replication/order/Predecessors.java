@@ -1,0 +1,221 @@
+package dev.lockstep.replication.order;
+
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.order.HoldReason.Effect;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.order.PendingChange.Pace;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The changes that are held so far in one pass, indexed for the questions of [OrderRules]. A held change delays others
+/// as its root cause does: behind a slow file it counts as slow, and behind one that cannot be placed it delays nothing
+/// outside its ordered directory.
+public final class Predecessors {
+    private final Map<RelativePath, Obstacle> orderedDirectories = new HashMap<>();
+    private final Map<Optional<NodeId>, OfOrigin> origins = new HashMap<>();
+
+    /// Few passes have a symlink, so the next two maps are filled from this queue only when one asks.
+    private final Deque<Held> unindexed = new ArrayDeque<>();
+
+    private final Map<RelativePath, Held> at = new HashMap<>();
+    private final Map<RelativePath, Held> atOrBelow = new HashMap<>();
+
+    private record Held(PendingChange<?> change, Obstacle cause) {
+        /// @return the one that may have been completed first
+        private static Held earlier(@Nullable Held known, Held next) {
+            return known == null || Completion.BY_EVENT.compare(next.first(), known.first()) < 0 ? next : known;
+        }
+
+        private Completion first() {
+            return change.span().first();
+        }
+
+        private boolean mayPrecede(PendingChange<?> later) {
+            return first().mayPrecede(later.span().last());
+        }
+    }
+
+    /// The held changes of one server.
+    private static final class OfOrigin {
+        private final DirectoriesAbove<Obstacle> files = new DirectoriesAbove<>();
+        private final Map<RelativePath, Obstacle> slowFiles = new HashMap<>();
+        private @Nullable Obstacle besideBulkCopy;
+
+        /// The earliest change in each top-level directory. The key for the top of the folder is the root.
+        private final Map<RelativePath, Held> byTop = new HashMap<>();
+
+        private final Map<RelativePath, Held> slowByTop = new HashMap<>();
+
+        /// Symlinks that may never be switched, or only after deletions have freed disk space. They keep back only the
+        /// deletions below their old target, by which they are indexed.
+        private final Map<RelativePath, Held> blockedLinks = new HashMap<>();
+    }
+
+    /// Adds a change that is held, or whose step has failed.
+    public void add(PendingChange<?> change, Obstacle rootCause, long nowNanos) {
+        if (change.kind() == ChangeKind.OPEN_FILE || rootCause.reason() == HoldReason.STUCK) {
+            return;
+        }
+        Obstacle cause =
+                change.pace() == Pace.SLOW ? new Obstacle(rootCause.path(), rootCause.reason(), true) : rootCause;
+        Held held = new Held(change, cause);
+        if (cause.reason().holdsOthers()) {
+            change.ordered().ifPresent(directory -> holdOrderedDirectory(directory, cause));
+        }
+        if (change.kind() == ChangeKind.SKIPPED || change.kind() == ChangeKind.DELETION) {
+            return;
+        }
+        unindexed.add(held);
+        OfOrigin origin = origins.computeIfAbsent(change.span().origin(), _ -> new OfOrigin());
+        if (change.kind() == ChangeKind.SYMLINK) {
+            addSymlink(origin, held);
+        } else if (cause.reason().isTemporary()) {
+            (cause.isSlow() ? origin.slowByTop : origin.byTop)
+                    .merge(top(change.path().parent()), held, Held::earlier);
+            addFile(origin, held, nowNanos);
+        }
+    }
+
+    /// Holds all later changes in the directory. Any other cause is preferred to a change that is only unplanned.
+    void holdOrderedDirectory(RelativePath directory, Obstacle cause) {
+        orderedDirectories.merge(
+                directory,
+                cause,
+                (known, next) ->
+                        known.reason() == HoldReason.NOT_PLANNED && next.reason() != known.reason() ? next : known);
+    }
+
+    private static void addSymlink(OfOrigin origin, Held link) {
+        PendingChange<?> change = link.change();
+        boolean isBlocked = link.cause().reason() == HoldReason.NO_SPACE
+                || (link.cause().reason().effect() == Effect.BLOCKS
+                        && link.cause().path().equals(change.path()));
+        if (isBlocked) {
+            change.place().oldTarget().ifPresent(target -> origin.blockedLinks.merge(target, link, Held::earlier));
+        } else {
+            origin.byTop.merge(top(change.path().parent()), link, Held::earlier);
+        }
+    }
+
+    private static void addFile(OfOrigin origin, Held held, long nowNanos) {
+        PendingChange<?> change = held.change();
+        if (change.kind().isFile() && held.cause().isSlow()) {
+            origin.slowFiles.putIfAbsent(change.path().parent(), held.cause());
+        } else if (change.kind().isFile()) {
+            origin.files.add(change.path().parent(), held.cause());
+            if (change.pace() == Pace.BESIDE_BULK_COPY && !OrderRules.isOverdue(change, nowNanos)) {
+                origin.besideBulkCopy = held.cause();
+            }
+        }
+    }
+
+    private static RelativePath top(RelativePath path) {
+        RelativePath top = path;
+        while (top.depth() > 1) {
+            top = top.parent();
+        }
+        return top;
+    }
+
+    // --- questions ---
+
+    boolean isEmpty() {
+        return origins.isEmpty() && orderedDirectories.isEmpty();
+    }
+
+    Optional<Obstacle> inOrderedDirectory(RelativePath directory) {
+        return Optional.ofNullable(orderedDirectories.get(directory));
+    }
+
+    /// Without slow files. For a file beside a bulk copy, also without the files of that copy.
+    Optional<Obstacle> anyFile(PendingChange<?> file) {
+        return find(
+                file,
+                origin -> file.pace() == Pace.BESIDE_BULK_COPY
+                        ? Optional.ofNullable(origin.besideBulkCopy)
+                        : origin.files.get(RelativePath.ROOT));
+    }
+
+    /// Without slow files.
+    Optional<Obstacle> fileAtOrBelowDirectory(PendingChange<?> file) {
+        return find(file, origin -> origin.files.get(file.path().parent()));
+    }
+
+    Optional<Obstacle> slowFileInDirectory(PendingChange<?> file) {
+        return find(
+                file,
+                origin -> Optional.ofNullable(origin.slowFiles.get(file.path().parent())));
+    }
+
+    /// Without slow files, but with the symlinks that wait for them.
+    Optional<Obstacle> changeBefore(PendingChange<?> deletion) {
+        return find(
+                deletion,
+                origin ->
+                        inTop(origin.byTop, deletion).or(() -> above(origin.blockedLinks, deletion.path(), deletion)));
+    }
+
+    Optional<Obstacle> slowFileBefore(PendingChange<?> deletion) {
+        return find(deletion, origin -> inTop(origin.slowByTop, deletion));
+    }
+
+    private static Optional<Obstacle> inTop(Map<RelativePath, Held> byTop, PendingChange<?> deletion) {
+        return byTop.isEmpty()
+                ? Optional.empty()
+                : ifBefore(byTop.get(RelativePath.ROOT), deletion)
+                        .or(() -> ifBefore(byTop.get(top(deletion.path())), deletion));
+    }
+
+    /// A change at or below the target, or of a directory or symlink on the way to it.
+    Optional<Obstacle> atTarget(PendingChange<?> link) {
+        return link.place().target().flatMap(target -> {
+            while (!unindexed.isEmpty()) {
+                index(unindexed.removeFirst());
+            }
+            return ifBefore(atOrBelow.get(target), link).or(() -> above(at, target, link));
+        });
+    }
+
+    private void index(Held held) {
+        RelativePath path = held.change().path();
+        at.merge(path, held, Held::earlier);
+        while (atOrBelow.merge(path, held, Held::earlier).equals(held) && !path.isRoot()) {
+            path = path.parent();
+        }
+    }
+
+    private static Optional<Obstacle> above(Map<RelativePath, Held> byPath, RelativePath path, PendingChange<?> later) {
+        for (RelativePath one = path; !byPath.isEmpty() && !one.isRoot(); one = one.parent()) {
+            Optional<Obstacle> cause = ifBefore(byPath.get(one), later);
+            if (cause.isPresent()) {
+                return cause;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Obstacle> ifBefore(@Nullable Held held, PendingChange<?> later) {
+        return held != null && held.mayPrecede(later) ? Optional.of(held.cause()) : Optional.empty();
+    }
+
+    /// Changes of different servers have no order. One of an unknown server may be of the same as any other.
+    private Optional<Obstacle> find(PendingChange<?> later, Function<OfOrigin, Optional<Obstacle>> question) {
+        Optional<NodeId> own = later.span().origin();
+        for (Map.Entry<Optional<NodeId>, OfOrigin> origin : origins.entrySet()) {
+            boolean mayBeSame = origin.getKey().isEmpty()
+                    || own.isEmpty()
+                    || origin.getKey().equals(own);
+            Optional<Obstacle> cause = mayBeSame ? question.apply(origin.getValue()) : Optional.empty();
+            if (cause.isPresent()) {
+                return cause;
+            }
+        }
+        return Optional.empty();
+    }
+}

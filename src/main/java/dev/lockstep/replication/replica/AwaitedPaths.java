@@ -1,0 +1,35 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The paths that a barrier still waits for.
+///
+/// @param some a few of them, first those with a known reason; the reason of the others is empty
+public record AwaitedPaths(int count, List<Problem> some) {
+    private static final int NAMED_MAX = 3;
+
+    public AwaitedPaths {
+        some = List.copyOf(some);
+    }
+
+    static AwaitedPaths of(Stream<RelativePath> paths, Stream<Problem> explained) {
+        Map<RelativePath, String> reasons = new HashMap<>();
+        paths.forEach(path -> reasons.put(path, ""));
+        explained.forEach(one -> reasons.put(one.path(), one.reason()));
+        return new AwaitedPaths(
+                reasons.size(),
+                reasons.entrySet().stream()
+                        .map(one -> new Problem(one.getKey(), one.getValue()))
+                        .sorted(Comparator.comparing(
+                                        (Problem one) -> one.reason().isEmpty())
+                                .thenComparing(Problem::path))
+                        .limit(NAMED_MAX)
+                        .toList());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Removes the records of the missing files from the index, and of the files that were in missing directories. Their
+/// entries are then placed like new ones. A whole folder can be missing, so this takes several steps. Files on a disk
+/// that is away do not count as missing. Owned by the control loop.
+
+final class ForgottenRecords {
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Cursor<Inode> missing;
+    /// The directories whose children are being visited, the innermost first.
+    private final Deque<Level> open = new ArrayDeque<>();
+
+    private record Level(Inode directory, Cursor<IndexRecord> children) {}
+
+    ForgottenRecords(FolderIndex index, Observation observation) {
+        this.index = index;
+        this.observation = observation;
+        this.missing = observation.missing();
+    }
+
+    /// @return whether another step is needed
+    boolean step() {
+        for (int i = 0; i < observation.bounds().filesMax() / 2; i++) {
+            Level level = open.peekFirst();
+            if (level == null && !missing.hasNext()) {
+                return false;
+            } else if (level == null) {
+                visit(missing.next());
+            } else if (level.children().hasNext()) {
+                visit(level.children().next().inode());
+            } else {
+                forget(open.removeFirst().directory());
+            }
+        }
+        return true;
+    }
+
+    private void visit(Inode file) {
+        IndexRecord record = observation.isLost(file) ? index.record(file) : null;
+        if (record != null && record.content().isDirectory()) {
+            open.addFirst(new Level(file, index.children(file)));
+        } else {
+            forget(file);
+        }
+    }
+
+    private void forget(Inode file) {
+        if (observation.isLost(file)) {
+            observation.removeRecord(file);
+        }
+    }
+}

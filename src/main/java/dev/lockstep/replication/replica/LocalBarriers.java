@@ -1,0 +1,238 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.inbound.Steps;
+import dev.lockstep.replication.replica.outbound.OpenProposals;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.DeletionGuard;
+import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.Subtree;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The control loop's side of `verify.Barrier`: the waits on this node alone, without any call to a peer. A wait ends
+/// when earlier changes in this folder are committed, or when this folder has the commits up to a log index. Both can
+/// be limited to a [Subtree]. Owned by the control loop.
+final class LocalBarriers implements TurnTaker {
+    private final Scans scans;
+    private final Observation observation;
+    private final OpenProposals proposals;
+    private final SubtreeFiles files;
+    private final DeletionGuard guard;
+    private final Backlog backlog;
+    private final Steps steps;
+    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<Placing> placing = new ArrayList<>();
+    private final List<Arriving> arriving = new ArrayList<>();
+
+    /// @param entries that are waited for; empty for all
+    /// @param placed  completes with the problems of those that cannot be placed
+    private record Placing(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {}
+
+    private static final class Waiting {
+        private final Subtree subtree;
+        private final long sequence;
+        private final CompletableFuture<Void> passed;
+        /// Files whose changes this barrier still waits for; null until all paths reported before it are scanned.
+        private @Nullable Set<Inode> differing;
+
+        /// See [Steps#replacedDirectories]; the value when `differing` was collected.
+        private long replacedDirectories;
+
+        private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
+            this.subtree = subtree;
+            this.sequence = sequence;
+            this.passed = passed;
+        }
+    }
+
+    private static final class Arriving {
+        private final Subtree subtree;
+        private final long logIndex;
+        private final CompletableFuture<Void> arrived;
+        /// Entries that are still to be placed; null until the backlog has all commits up to the log index.
+        private @Nullable Set<EntryId> left;
+
+        private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
+            this.subtree = subtree;
+            this.logIndex = logIndex;
+            this.arrived = arrived;
+        }
+    }
+
+    LocalBarriers(Scans scans, SubtreeFiles files, OpenProposals proposals, DeletionGuard guard, Steps steps) {
+        this.scans = scans;
+        this.files = files;
+        this.observation = files.observation();
+        this.proposals = proposals;
+        this.guard = guard;
+        this.backlog = files.backlog();
+        this.steps = steps;
+    }
+
+    /// @param passed completes when all paths reported so far are scanned and the changes found there are decided
+    void add(Subtree subtree, CompletableFuture<Void> passed) {
+        waiting.add(new Waiting(subtree, scans.lastSequence(), passed));
+    }
+
+    /// @param arrived completes once the commits up to `logIndex` in the subtree are in the folder, without exception
+    void addArrival(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
+        arriving.add(new Arriving(subtree, logIndex, arrived));
+    }
+
+    /// @param entries that are waited for; empty for all
+    /// @param placed  completed once their commits up to `logIndex` are in the folder, or cannot be placed
+    void addPlaced(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {
+        entries.forEach(backlog::hurry);
+        placing.add(new Placing(logIndex, entries, placed));
+    }
+
+    /// The folder has every commit up to here, except for entries that cannot be placed.
+    long passableIndex() {
+        return steps.passableIndex(
+                backlog.isComplete()
+                        ? Math.min(backlog.handledIndex(), backlog.deferred().passableIndex())
+                        : 0,
+                backlog.dirty().entries());
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        long handledIndex = backlog.isComplete() ? backlog.handledIndex() : 0;
+        Set<EntryId> toPlace = backlog.dirty().entries();
+        // Callers that gave up have cancelled their futures.
+        placing.removeIf(one -> one.placed().isDone());
+        if (!placing.isEmpty()) {
+            long passable = passableIndex();
+            placing.removeIf(one -> isPassed(one, handledIndex, toPlace, passable));
+        }
+        arriving.removeIf(one -> one.arrived.isDone() || hasArrived(one, handledIndex));
+        waiting.removeIf(barrier -> barrier.passed.isDone());
+        if (waiting.isEmpty()) {
+            return;
+        }
+        Map<Subtree, Long> oldest = new HashMap<>();
+        waiting.removeIf(barrier -> {
+            if (barrier.replacedDirectories != steps.replacedDirectories()) {
+                barrier.replacedDirectories = steps.replacedDirectories();
+                barrier.differing = null;
+            }
+            if (barrier.differing == null
+                    && (observation.areAllListed() || guard.haltReason() != null)
+                    && oldest.computeIfAbsent(barrier.subtree, scans::oldestSequence) > barrier.sequence) {
+                barrier.differing = files.changed(barrier.subtree);
+            }
+            if (barrier.differing != null) {
+                barrier.differing.removeIf(
+                        file -> needsNoWait(file) || scans.changing().isPassable(file, barrier.sequence));
+            }
+            return barrier.differing != null && barrier.differing.isEmpty() && barrier.passed.complete(null);
+        });
+    }
+
+    private boolean hasArrived(Arriving one, long handledIndex) {
+        if (!backlog.isComplete() || handledIndex < one.logIndex) {
+            return false;
+        }
+        if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
+            // The paths of deferred entries are unknown.
+            return false;
+        }
+        if (one.left == null) {
+            one.left = new HashSet<>(files.unplaced(one.subtree, one.logIndex).keySet());
+        }
+        one.left.removeIf(id -> !backlog.contains(id));
+        return one.left.isEmpty() && !hasUncommittedSurvivor(one.subtree) && one.arrived.complete(null);
+    }
+
+    /// Such a file is in this folder, but not in the catalog.
+    private boolean hasUncommittedSurvivor(Subtree subtree) {
+        return observation.survivors().stream()
+                .anyMatch(
+                        file -> !needsNoWait(file) && files.path(file, subtree).isPresent());
+    }
+
+    private boolean isPassed(Placing one, long handledIndex, Set<EntryId> toPlace, long passable) {
+        Set<EntryId> left = toPlace;
+        long reached = passable;
+        if (!one.entries().isEmpty()) {
+            left = new HashSet<>(one.entries());
+            left.removeIf(id -> !backlog.contains(id));
+            reached = steps.passableIndex(handledIndex, left);
+        }
+        return reached >= one.logIndex() && one.placed().complete(refusals(one.logIndex(), left));
+    }
+
+    private List<Problem> refusals(long logIndex, Set<EntryId> left) {
+        return Stream.concat(steps.refusals(logIndex, left).stream(), steps.edits().obstacles(left).stream())
+                .toList();
+    }
+
+    /// Whether the change of a file is decided, or cannot be while deletions are halted.
+    private boolean needsNoWait(Inode file) {
+        return isHalted(file)
+                || !(observation.isDiffering(file) || proposals.files().contains(file));
+    }
+
+    private boolean isHalted(Inode file) {
+        if (guard.isHaltedForAge()) {
+            return true;
+        }
+        Item item = observation.item(file);
+        return item == null ? observation.isMissing(file) && guard.isHalted(file) : guard.isKept(item.diskName(), file);
+    }
+
+    // --- arrears ---
+
+    /// The paths of the subtree whose changes no barrier waits for, although they are not committed.
+    AwaitedPaths skipped(Subtree subtree) {
+        return AwaitedPaths.of(Stream.empty(), obstacles(subtree));
+    }
+
+    AwaitedPaths uncommitted(Subtree subtree) {
+        return AwaitedPaths.of(
+                Stream.concat(
+                        scans.some(scans.size()).stream().filter(subtree::contains),
+                        paths(files.changed(subtree).stream(), subtree)),
+                Stream.concat(obstacles(subtree), in(subtree, proposals.copies().lackingRoom(Integer.MAX_VALUE))));
+    }
+
+    AwaitedPaths unplaced(Subtree subtree, long logIndex) {
+        Map<EntryId, RelativePath> left = files.unplaced(subtree, logIndex);
+        return AwaitedPaths.of(left.values().stream(), steps.refusals(logIndex, left.keySet()).stream());
+    }
+
+    private Stream<Problem> obstacles(Subtree subtree) {
+        return Stream.concat(
+                Stream.concat(
+                        in(subtree, scans.unreadable().some(Integer.MAX_VALUE)),
+                        in(subtree, scans.changing().all())),
+                paths(observation.differing().stream().filter(this::isHalted), subtree)
+                        .map(path -> new Problem(
+                                path,
+                                guard.isHaltedForAge()
+                                        ? "the folder was restored to an older state"
+                                        : "deletions are halted")));
+    }
+
+    private Stream<RelativePath> paths(Stream<Inode> some, Subtree subtree) {
+        return some.flatMap(file -> files.path(file, subtree).stream());
+    }
+
+    private static Stream<Problem> in(Subtree subtree, List<Problem> problems) {
+        return problems.stream().filter(one -> subtree.contains(one.path()));
+    }
+}

@@ -1,0 +1,138 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.OrderVerdict;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.replica.PathState.Stage;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.inbound.Steps;
+import dev.lockstep.replication.replica.outbound.ProposalGate;
+import dev.lockstep.replication.replica.outbound.ProposalRound;
+import dev.lockstep.replication.scan.ChangingFiles;
+import dev.lockstep.replication.scan.Scans;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Explains why a path is not the same in this folder and in the catalog, from the verdicts of the last plan. For the
+/// control loop.
+record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
+
+    PathState of(RelativePath path) {
+        Optional<Entry> entry = shared.stores().catalog().read(view -> view.find(path));
+        IndexRecord record = shared.stores().index().at(path);
+        long logIndex = entry.map(one -> one.changed().logIndex()).orElse(0L);
+        Optional<EntryId> id =
+                entry.map(Entry::id).or(() -> Optional.ofNullable(record).map(IndexRecord::id));
+        Found found = unsupported(path)
+                .or(() -> local(path, record))
+                .or(() -> id.flatMap(this::remote))
+                .orElse(new Found(entry.isPresent() ? Stage.THERE : Stage.ABSENT, ""));
+        return new PathState(found.stage(), found.cause(), logIndex, found.openFile());
+    }
+
+    private record Found(Stage stage, String cause, Optional<RelativePath> openFile) {
+        private Found(Stage stage, String cause) {
+            this(stage, cause, Optional.empty());
+        }
+    }
+
+    private Optional<Found> unsupported(RelativePath path) {
+        Scans scans = shared.scans();
+        return Stream.of(
+                        scans.unsupported().some(Integer.MAX_VALUE),
+                        scans.unreadable().some(Integer.MAX_VALUE))
+                .flatMap(List::stream)
+                .filter(problem -> problem.path().equals(path))
+                .map(problem -> new Found(Stage.NOT_REPLICATED, "is not replicated: " + problem.reason()))
+                .findFirst();
+    }
+
+    // --- changes in this folder ---
+
+    private Optional<Found> local(RelativePath path, @Nullable IndexRecord record) {
+        Scans scans = shared.scans();
+        Optional<ProposalRound.HeldChange> held =
+                gate.held().filter(one -> one.change().path().equals(path)).findFirst();
+        Item item = observed(path);
+        boolean isChanged = item == null
+                ? record != null && shared.observation().isLost(record.inode())
+                : shared.observation().isDiffering(item.inode()) && (record == null || !item.hasContentOf(record));
+        if (scans.changing().isListed(path)) {
+            return Optional.of(new Found(Stage.OPEN, ChangingFiles.REASON, Optional.of(path)));
+        }
+        if (scans.mayBeOpen(path)) {
+            return Optional.of(new Found(Stage.OPEN, "is still open for writing", Optional.of(path)));
+        }
+        if (held.isPresent()) {
+            OrderVerdict.Hold hold = held.get().hold();
+            HoldReason cause = hold.cause().reason();
+            return Optional.of(new Found(
+                    cause == HoldReason.NO_SPACE || cause == HoldReason.HALTED ? Stage.BLOCKED : Stage.UNCOMMITTED,
+                    hold.text()));
+        }
+        Inode inode = item != null ? item.inode() : record == null ? null : record.inode();
+        if (inode != null && shared.disk().undecided().contains(inode)) {
+            return Optional.of(new Found(Stage.UNCOMMITTED, "is proposed, and waits for its commit"));
+        }
+        return isChanged || (record == null && scans.isPending(path))
+                ? Optional.of(new Found(Stage.UNCOMMITTED, "waits for its turn to be read and proposed"))
+                : Optional.empty();
+    }
+
+    private @Nullable Item observed(RelativePath path) {
+        Item item = null;
+        for (Name name : path.names()) {
+            item = shared.observation().at(new DiskName(item == null ? Inode.ROOT : item.inode(), name));
+            if (item == null) {
+                break;
+            }
+        }
+        return item;
+    }
+
+    // --- commits ---
+
+    private Optional<Found> remote(EntryId id) {
+        Optional<Problem> refusal = steps.refusal(id);
+        if (refusal.isPresent()) {
+            boolean isOpen = steps.isOpen(id, refusal);
+            return Optional.of(new Found(
+                    Stage.UNPLACEABLE,
+                    "cannot be written: " + refusal.get().reason(),
+                    isOpen ? Optional.of(refusal.get().path()) : Optional.empty()));
+        }
+        return steps.order()
+                .held(id)
+                .map(held -> new Found(Stage.UNPLACED, held.hold().text()))
+                .or(() -> Optional.of(new Found(Stage.UNPLACED, HoldReason.BACKLOG.text()))
+                        .filter(_ -> isLacking(id)));
+    }
+
+    /// An entry stays in the backlog until the plan after the one that has placed it.
+    private boolean isLacking(EntryId id) {
+        Entry entry = shared.stores().catalog().<@Nullable Entry>read(view -> view.entry(id));
+        IndexRecord record = shared.stores().index().main(id);
+        return entry == null
+                || record == null
+                || !record.content().equals(entry.content())
+                || !record.diskName().name().equals(entry.name());
+    }
+
+    /// The first changes in this folder that are held, with their reasons.
+    List<Problem> held(int limit) {
+        return gate.held()
+                .limit(limit)
+                .map(one -> new Problem(one.change().path(), one.hold().text()))
+                .toList();
+    }
+}

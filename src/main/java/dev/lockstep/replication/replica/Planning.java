@@ -1,0 +1,138 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.base.model.naming.LinkTargets;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.inbound.CommitIntake;
+import dev.lockstep.replication.replica.inbound.Steps;
+import dev.lockstep.replication.replica.outbound.OpenProposals;
+import dev.lockstep.replication.replica.outbound.ProposalGate;
+import dev.lockstep.replication.replica.recovery.Recovery;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/// Lets [Reconciler] plan the backlog, and hands the plan to [Steps] and to the [ProposalGate]. Owned by the control
+/// loop.
+final class Planning implements TurnTaker {
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final FolderRules rules;
+    private final LinkTargets targets;
+    private final Backlog backlog;
+    private final CommitIntake intake;
+    private final Recovery recovery;
+    private final OpenProposals proposals;
+    private final Steps steps;
+    private final ProposalGate gate;
+    private final LongSupplier clock;
+    private long nextNanos;
+    /// Whether the last plan that was due waits for a task, such as a commit on its way to the loop.
+    private boolean isHeldUp;
+
+    Planning(
+            SharedState shared,
+            CommitIntake intake,
+            Recovery recovery,
+            OpenProposals proposals,
+            ProposalGate gate,
+            Steps steps,
+            LongSupplier clock) {
+        this.gate = gate;
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.targets = shared.stores().linkTargets();
+        this.clock = clock;
+        this.observation = shared.observation();
+        this.rules = shared.disk().rules();
+        this.backlog = shared.backlog();
+        this.intake = intake;
+        this.recovery = recovery;
+        this.proposals = proposals;
+        this.steps = steps;
+        this.nextNanos = clock.getAsLong();
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        long begunNanos = clock.getAsLong();
+        backlog.planIf((backlog.hasMissed() && !proposals.isFull())
+                || backlog.deleted().restNanos(begunNanos) == 0);
+        isHeldUp =
+                backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        if (isHeldUp) {
+            return NEVER;
+        }
+        return backlog.isPlanDue()
+                ? Math.max(0, nextNanos - clock.getAsLong())
+                : backlog.deleted().restNanos(clock.getAsLong());
+    }
+
+    /// After a power loss nothing is planned before log and disk are known completely.
+    private boolean prepareRepair(long nowNanos) {
+        if (recovery.isDone()) {
+            return true;
+        }
+        intake.admitAll();
+        return catalog.appliedIndex() <= backlog.handledIndex()
+                && backlog.isComplete()
+                && observation.isComplete()
+                && !proposals.isAnyEarlier()
+                && recovery.markDamaged(nowNanos);
+    }
+
+    /// @return false if the loop still lacks a commit of the catalog
+    private boolean plan(long begunNanos) {
+        Reconciler.Plan plan = catalog.walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
+        if (plan == null) {
+            return false;
+        }
+
+        // Plan at most half of the time: a long plan takes as long again after a small change.
+        nextNanos = 2 * clock.getAsLong() - begunNanos;
+        backlog.planned(plan.left(), steps::isPaused);
+        run(plan);
+        // Files with a proposal under way are compared again once it is decided.
+        backlog.dirty().files().removeIf(this::isWaiting);
+        backlog.planIf(backlog.hasMissed() && !proposals.isFull());
+        return true;
+    }
+
+    private Reconciler.Plan plan(Catalog.View view) {
+        backlog.prepare(!proposals.isFull());
+        Set<Inode> held = gate.select();
+        Reconciler.Folder here = new Reconciler.Folder(
+                index, observation, proposals.files(), rules.generated(), steps::isOpen, targets.folder());
+        return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(held, steps::isPaused));
+    }
+
+    private void run(Reconciler.Plan plan) {
+        long doneBefore = steps.done();
+        boolean isFollowed = steps.run(plan, backlog.dirty());
+        gate.propose(plan, isFollowed);
+        backlog.planIf(isFollowed || (plan.isAwaiting() && steps.done() > doneBefore));
+        steps.endPlan();
+        intake.admitAll();
+    }
+
+    /// Whether the file, or its new directory, has a proposal under way.
+    private boolean isWaiting(Inode inode) {
+        ProposedFiles proposed = proposals.files();
+        Item item = proposed.isEmpty() ? null : observation.item(inode);
+        return proposed.contains(inode)
+                || (item != null && proposed.contains(item.diskName().directory()));
+    }
+}

@@ -1,0 +1,113 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.replication.order.OrderedDirectories;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/// The paths of entries in the catalog, and the ordered directories above them. Caches both until the next commit.
+/// Owned by the control loop.
+public final class AgreedPaths {
+    private static final int CACHED_MAX = 8192;
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final ContentStore contents;
+
+    private final OrderedDirectories<EntryId> ordered;
+    private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
+    private final Map<RelativePath, Boolean> existing = new HashMap<>();
+    private long logIndex = -1;
+
+    /// The committed list, if its content is at hand: it applies before it is placed.
+    private Optional<OrderedDirectories.Listed> committed = Optional.empty();
+
+    private Optional<Content> committedContent = Optional.empty();
+
+    public AgreedPaths(FolderStores stores, FolderRules rules) {
+        this.catalog = stores.catalog();
+        this.index = stores.index();
+        this.contents = stores.contents();
+
+        this.ordered = new OrderedDirectories<>(new AgreedNames(catalog), () -> committed.orElseGet(rules::ordered));
+    }
+
+    private record AgreedNames(Catalog catalog) implements OrderedDirectories.Names<EntryId> {
+        @Override
+        public EntryId root() {
+            return EntryId.ROOT;
+        }
+
+        @Override
+        public Optional<OrderedDirectories.Child<EntryId>> child(EntryId directory, Name name) {
+            return catalog.read(view -> Optional.ofNullable(view.child(directory, name)))
+                    .map(entry -> new OrderedDirectories.Child<>(
+                            entry.id(), entry.content().isDirectory()));
+        }
+    }
+
+    private void update() {
+        if (logIndex == catalog.appliedIndex() && directories.size() < CACHED_MAX) {
+            return;
+        }
+        logIndex = catalog.appliedIndex();
+        directories.clear();
+        existing.clear();
+        ordered.forget();
+        Optional<Content> list = catalog.read(
+                        view -> Optional.ofNullable(view.child(EntryId.ROOT, OrderedDirectories.FILE)))
+                .map(Entry::content);
+        if (!list.equals(committedContent)) {
+            committedContent = list;
+            committed = list.map(content -> content instanceof Content.File file
+                            ? contents.inline().get(file.digest())
+                            : null)
+                    .map(OrderedDirectories.Listed::parse);
+        }
+    }
+
+    /// @return empty if its directory was deleted meanwhile
+    public Optional<RelativePath> of(Entry entry) {
+        update();
+        return directories
+                .computeIfAbsent(entry.parent(), parent -> catalog.read(view -> Optional.ofNullable(view.path(parent))))
+                .map(directory -> directory.child(entry.name()));
+    }
+
+    /// A directory that is deleted as a whole has no order to keep.
+    public Optional<RelativePath> orderedAbove(RelativePath path) {
+        update();
+        return ordered.above(path)
+                .filter(directory -> directory.isRoot()
+                        || existing.computeIfAbsent(
+                                directory,
+                                _ -> catalog.read(view -> view.find(directory).isPresent())));
+    }
+
+    /// Identifies the ordered directory of an entry among the [DeferredEntries]. Nothing waits for the removal of an
+    /// empty directory.
+    public OptionalInt orderedKey(EntryId id) {
+        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+        IndexRecord record = entry == null ? index.main(id) : null;
+        Optional<RelativePath> path = entry != null
+                ? of(entry)
+                : Optional.ofNullable(record)
+                        .filter(one -> !one.content().isDirectory())
+                        .map(index::path);
+        return path.flatMap(this::orderedAbove)
+                .map(directory -> OptionalInt.of(directory.hashCode()))
+                .orElse(OptionalInt.empty());
+    }
+}

@@ -1,0 +1,362 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.index.Codec;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.SpillingMap;
+import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.replication.order.DirectoriesAbove;
+import dev.lockstep.replication.reconcile.Arrivals;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The part of the [Backlog] that no plan looks at for now: entries that are still to be placed, in the order of their
+/// revisions. They are kept in the [Workspace], so their number is unlimited. A cursor passes
+/// over them; `BacklogWindow` decides when. Owned by the control loop.
+
+public final class DeferredEntries {
+    private static final Codec<Revision> REVISION = new Codec<>(
+            (out, revision) -> out.putLong(revision.logIndex()).putInt(revision.position()),
+            in -> new Revision(in.getLong(), in.getInt()));
+    private static final Codec<Position> POSITION = new Codec<>(
+            (out, at) -> {
+                REVISION.writer().accept(out, at.revision());
+                Codec.ENTRY.writer().accept(out, at.id());
+            },
+            in -> new Position(REVISION.reader().apply(in), Codec.ENTRY.reader().apply(in)));
+    private static final Codec<InDirectory> IN_DIRECTORY = new Codec<>(
+            (out, at) -> {
+                Codec.putSigned(out, at.directory());
+                POSITION.writer().accept(out, at.position());
+            },
+            in -> new InDirectory((int) Codec.getSigned(in), POSITION.reader().apply(in)));
+    private static final Codec<Deferred> DEFERRED = new Codec<>(DeferredEntries::write, DeferredEntries::read);
+    private static final int REASON_BYTES_MAX = 1024;
+
+    private final SpillingMap<Position, Deferred> inOrder;
+    private final SpillingMap<EntryId, Revision> revisions;
+    /// The directories of the entries that this pass has yet to reach, by the node that proposed them.
+    private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
+
+    /// The entries in ordered directories.
+    private final SpillingSet<InDirectory> ordered;
+    /// This pass continues after it; null once it has ended.
+    private @Nullable Position cursor;
+    private final LowestIndex placeable = new LowestIndex();
+    private final LowestIndex refused = new LowestIndex();
+
+    /// The entries that deletions wait for.
+    private final LowestIndex arriving = new LowestIndex();
+
+    private long awaited;
+
+    /// @param revision see [CommitPositions]
+    public record Position(Revision revision, EntryId id) implements Comparable<Position> {
+        static final Position START = new Position(Revision.NONE, EntryId.ROOT);
+
+        @Override
+        public int compareTo(Position other) {
+            int order = revision.compareTo(other.revision);
+            return order != 0 ? order : id.compareTo(other.id);
+        }
+
+        private Position before() {
+            return new Position(revision, new EntryId(id.value() - 1));
+        }
+    }
+
+    private record InDirectory(int directory, Position position) implements Comparable<InDirectory> {
+        @Override
+        public int compareTo(InDirectory other) {
+            int order = Integer.compare(directory, other.directory);
+            return order != 0 ? order : position.compareTo(other.position);
+        }
+    }
+
+    /// The changes that wait for an entry.
+    public enum Followers {
+        NONE,
+        /// The entry is a symlink.
+        DELETIONS,
+        /// See [Arrivals#isLacking].
+        DELETIONS_AND_SYMLINKS;
+
+        private static final List<Followers> ALL = List.of(values());
+
+        /// @param entry null if it was deleted
+        public static Followers of(@Nullable Entry entry, @Nullable IndexRecord record) {
+            return Arrivals.isLacking(entry, record)
+                    ? DELETIONS_AND_SYMLINKS
+                    : entry != null && entry.content() instanceof Content.Symlink ? DELETIONS : NONE;
+        }
+    }
+
+    /// @param since     empty if a comparison with the catalog has found the entry
+    /// @param ordered   see [AgreedPaths#orderedKey]
+    /// @param refusal   why this node cannot place it
+    public record Deferred(
+            Position position,
+            Optional<Backlog.Since> since,
+            Followers followers,
+            OptionalInt ordered,
+            Optional<Problem> refusal) {
+        Deferred in(OptionalInt directory) {
+            return new Deferred(position, since, followers, directory, refusal);
+        }
+
+        public EntryId id() {
+            return position.id();
+        }
+
+        /// The first commit of the entry that the folder lacks; 0 if that is unknown.
+        private long logIndex() {
+            return since.map(Backlog.Since::logIndex).orElse(0L);
+        }
+    }
+
+    /// A lower bound of many log indexes. It counts them in ranges, to save memory.
+    private static final class LowestIndex {
+        private static final int RANGE = 256;
+
+        private final NavigableMap<Long, Counted> ranges = new TreeMap<>();
+
+        private record Counted(long lowest, long count) {}
+
+        private void count(long logIndex, int by) {
+            ranges.merge(
+                    logIndex / RANGE,
+                    new Counted(logIndex, by),
+                    (before, _) -> before.count() + by == 0
+                            ? null
+                            : new Counted(Math.min(before.lowest(), logIndex), before.count() + by));
+        }
+
+        /// The log index before all of them.
+        private long before() {
+            return ranges.isEmpty()
+                    ? Long.MAX_VALUE
+                    : Math.max(0, ranges.firstEntry().getValue().lowest() - 1);
+        }
+    }
+
+    DeferredEntries(Workspace workspace, int memoryMax) {
+        this.inOrder = workspace.map(POSITION, DEFERRED, memoryMax);
+        this.revisions = workspace.map(Codec.ENTRY, REVISION, memoryMax);
+        this.ordered = workspace.set(IN_DIRECTORY, memoryMax);
+    }
+
+    // --- adding and taking ---
+
+    /// Adds an entry that the current pass has to reach.
+    ///
+    /// @param directory of the entry, if later files of the same node have to wait for it
+    public void addPending(Deferred entry, Optional<RelativePath> directory) {
+        add(entry);
+        Position before = entry.position().before();
+        cursor = cursor == null || before.compareTo(cursor) < 0 ? before : cursor;
+        directory.ifPresent(path -> predecessors
+                .computeIfAbsent(entry.since().flatMap(Backlog.Since::node), _ -> new DirectoriesAbove<>())
+                .add(path, path));
+    }
+
+    /// Adds an entry that cannot be placed now. A later pass tries it again.
+    public void addBlocked(Deferred entry) {
+        add(entry);
+    }
+
+    private void add(Deferred entry) {
+        Deferred before = remove(entry.id());
+        Deferred merged = before != null && before.logIndex() < entry.logIndex()
+                ? new Deferred(entry.position(), before.since(), entry.followers(), entry.ordered(), entry.refusal())
+                : entry;
+        inOrder.put(merged.position(), merged);
+        revisions.put(merged.id(), merged.position().revision());
+        count(merged, 1);
+    }
+
+    /// @return null if the entry is not deferred
+    @Nullable
+    Deferred remove(EntryId id) {
+        Revision revision = revisions.remove(id);
+        Deferred entry = revision == null ? null : inOrder.remove(new Position(revision, id));
+        if (entry != null) {
+            count(entry, -1);
+        }
+        if (entry != null && isEmpty()) {
+            endPass();
+        }
+        return entry;
+    }
+
+    private void count(Deferred entry, int by) {
+        awaited += entry.followers() == Followers.DELETIONS_AND_SYMLINKS ? by : 0;
+        if (entry.followers() != Followers.NONE && entry.refusal().isEmpty()) {
+            arriving.count(entry.logIndex(), by);
+        }
+        entry.ordered().ifPresent(directory -> {
+            InDirectory key = new InDirectory(directory, entry.position());
+            if (by > 0) {
+                ordered.add(key);
+            } else {
+                ordered.remove(key);
+            }
+        });
+        (entry.refusal().isPresent() ? refused : placeable).count(entry.logIndex(), by);
+    }
+
+    /// Moves the cursor to the first entry.
+    public void beginPass() {
+        cursor = isEmpty() ? null : Position.START;
+    }
+
+    /// Removes the next entries of the current pass.
+    List<Deferred> take(int limit) {
+        List<Deferred> taken = cursor == null
+                ? List.of()
+                : inOrder.after(cursor, limit).stream().map(Map.Entry::getValue).toList();
+        if (taken.size() < limit) {
+            endPass();
+        } else {
+            cursor = taken.getLast().position();
+        }
+        taken.forEach(entry -> remove(entry.id()));
+        return taken;
+    }
+
+    private void endPass() {
+        cursor = null;
+        predecessors.clear();
+    }
+
+    // --- questions ---
+
+    long size() {
+        return inOrder.size();
+    }
+
+    public boolean isEmpty() {
+        return inOrder.isEmpty();
+    }
+
+    boolean contains(EntryId id) {
+        return revisions.get(id) != null;
+    }
+
+    public boolean isPassOver() {
+        return cursor == null;
+    }
+
+    /// Whether the current pass has yet to reach a position.
+    public boolean isAhead(Position position) {
+        return cursor != null && position.compareTo(cursor) > 0;
+    }
+
+    /// The directories of the deferred files that a file at a position may have to wait for.
+    public Optional<DirectoriesAbove<RelativePath>> before(Position position, Optional<NodeId> node) {
+        return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
+    }
+
+    public Optional<Deferred> firstIn(RelativePath orderedDirectory) {
+        return ordered.after(new InDirectory(orderedDirectory.hashCode(), Position.START), 1).stream()
+                .filter(first -> first.directory() == orderedDirectory.hashCode())
+                .findFirst()
+                .map(first -> inOrder.get(first.position()));
+    }
+
+    /// Whether a file or symlink of a commit up to the log index may still be placed.
+    public boolean isAnyArriving(long logIndex) {
+        return arriving.before() < logIndex;
+    }
+
+    boolean isAnyAwaited() {
+        return awaited > 0;
+    }
+
+    public boolean isAnyRefused() {
+        return !refused.ranges.isEmpty();
+    }
+
+    public Optional<Problem> refusal(EntryId id) {
+        Revision revision = isAnyRefused() ? revisions.get(id) : null;
+        Deferred entry = revision == null ? null : inOrder.get(new Position(revision, id));
+        return entry == null ? Optional.empty() : entry.refusal();
+    }
+
+    /// No commit up to this log index is deferred.
+    public long placedIndex() {
+        return Math.min(placeable.before(), refused.before());
+    }
+
+    /// Like [#placedIndex], without the entries that this node cannot place.
+    public long passableIndex() {
+        return placeable.before();
+    }
+
+    // --- bytes ---
+
+    private static void write(ByteBuffer out, Deferred entry) {
+        POSITION.writer().accept(out, entry.position());
+        out.putLong(entry.logIndex());
+        entry.since().ifPresent(since -> {
+            out.putLong(since.nanos());
+            put(out, Bytes.utf8(since.node().map(NodeId::value).orElse("")), Short.MAX_VALUE);
+        });
+        out.put((byte) Followers.ALL.indexOf(entry.followers()));
+        out.put((byte) (entry.ordered().isPresent() ? 1 : 0));
+        entry.ordered().ifPresent(out::putInt);
+        entry.refusal().ifPresent(problem -> {
+            RelativePath shown = problem.path();
+            while (shown.toBytes().size() > Limits.PATH_BYTES_MAX) {
+                shown = shown.parent();
+            }
+            put(out, shown.toBytes(), Limits.PATH_BYTES_MAX);
+            put(out, Bytes.utf8(problem.reason()), REASON_BYTES_MAX);
+        });
+    }
+
+    private static Deferred read(ByteBuffer in) {
+        Position position = POSITION.reader().apply(in);
+        long logIndex = in.getLong();
+        Optional<Backlog.Since> since = logIndex == 0
+                ? Optional.empty()
+                : Optional.of(new Backlog.Since(
+                        logIndex,
+                        in.getLong(),
+                        Optional.of(get(in).toUtf8())
+                                .filter(node -> !node.isEmpty())
+                                .map(NodeId::new)));
+        Followers followers = Followers.ALL.get(in.get());
+        OptionalInt ordered = in.get() == 1 ? OptionalInt.of(in.getInt()) : OptionalInt.empty();
+        Optional<Problem> refusal = in.hasRemaining()
+                ? Optional.of(new Problem(RelativePath.of(get(in)), get(in).toUtf8()))
+                : Optional.empty();
+        return new Deferred(position, since, followers, ordered, refusal);
+    }
+
+    private static void put(ByteBuffer out, Bytes bytes, int sizeMax) {
+        int size = Math.min(bytes.size(), sizeMax);
+        out.putShort((short) size).put(bytes.unsafeArray(), 0, size);
+    }
+
+    private static Bytes get(ByteBuffer in) {
+        byte[] bytes = new byte[in.getShort()];
+        in.get(bytes);
+        return Bytes.wrap(bytes);
+    }
+}

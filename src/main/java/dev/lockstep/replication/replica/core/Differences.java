@@ -1,0 +1,149 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.replica.core.DeferredEntries.Deferred;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One comparison of the folder index with the whole catalog, which finds commits from before this run or from a
+/// snapshot. It returns its result in pages, so that its heap use is bounded. Concurrent changes can cause superfluous
+/// results. Any thread, one at a time.
+public final class Differences {
+    private static final int AT_ONCE = 1024;
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final boolean isAfterPowerLoss;
+    /// Later commits reach the backlog by themselves.
+    private final long logIndex;
+    /// If each entry has its record, and their numbers are equal, no record is surplus.
+    private boolean mayHaveSurplus;
+
+    private EntryId lastEntry = EntryId.ROOT;
+    /// Null until all entries are compared.
+    private @Nullable Cursor<IndexRecord> records;
+
+    /// @param files    that differ, and that their entry does not lead to
+    /// @param shadowed after a power loss, the records whose name another record has taken
+    public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
+        /// Adds the ordered directories of its entries, which only the control loop knows.
+        public Page in(Function<EntryId, OptionalInt> ordered) {
+            return new Page(
+                    entries.stream()
+                            .map(entry -> entry.in(ordered.apply(entry.id())))
+                            .toList(),
+                    files,
+                    shadowed,
+                    isLast);
+        }
+
+        private int size() {
+            return entries.size() + files.size() + shadowed.size();
+        }
+    }
+
+    public Differences(Catalog catalog, FolderIndex index, boolean isAfterPowerLoss) {
+        this.catalog = catalog;
+        this.index = index;
+        this.isAfterPowerLoss = isAfterPowerLoss;
+        this.logIndex = catalog.appliedIndex();
+        this.mayHaveSurplus = isAfterPowerLoss;
+    }
+
+    /// Compares until it has found a page of differences, or has ended.
+    public Page next() {
+        Page page = new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), false);
+        while (page.size() < AT_ONCE) {
+            if (records == null) {
+                compareEntries(page);
+            } else if (mayHaveSurplus && records.hasNext()) {
+                compare(records.next(), page);
+            } else {
+                return new Page(page.entries(), page.files(), page.shadowed(), true);
+            }
+        }
+        return page;
+    }
+
+    private void compareEntries(Page page) {
+        List<Entry> some = catalog.walk(view -> view.entriesAfter(lastEntry, AT_ONCE));
+        Map<EntryId, IndexRecord> mains = index.mains(some.stream()
+                .flatMap(entry -> Stream.of(entry.id(), entry.parent()))
+                .collect(Collectors.toSet()));
+        for (Entry entry : some) {
+            if (!isRecorded(entry, mains)) {
+                mayHaveSurplus = true;
+                if (entry.changed().logIndex() <= logIndex) {
+                    page.entries()
+                            .add(found(
+                                    entry.id(),
+                                    CommitPositions.estimate(entry),
+                                    DeferredEntries.Followers.of(entry, mains.get(entry.id()))));
+                }
+            }
+        }
+        if (some.size() < AT_ONCE) {
+            // Counted last, because entries may have been placed during the comparison.
+            long recorded = index.entries();
+            mayHaveSurplus |= catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != recorded);
+            records = index.all();
+        } else {
+            lastEntry = some.getLast().id();
+        }
+    }
+
+    private void compare(IndexRecord record, Page page) {
+        if (isAfterPowerLoss && !record.equals(index.storedAt(record.diskName()))) {
+            page.shadowed().add(record);
+        }
+        Entry entry = catalog.read(view -> view.entry(record.id()));
+        if (entry != null && record.intent().isEmpty() && !record.isSpare()) {
+            return;
+        }
+        if (entry == null && index.of(record.id()).contains(record)) {
+            page.entries()
+                    .add(found(
+                            record.id(),
+                            CommitPositions.deletedBy(catalog.appliedIndex()),
+                            DeferredEntries.Followers.NONE));
+        } else {
+            page.files().add(record.inode());
+        }
+    }
+
+    private static Deferred found(EntryId id, Revision position, DeferredEntries.Followers followers) {
+        return new Deferred(
+                new DeferredEntries.Position(position, id),
+                Optional.empty(),
+                followers,
+                OptionalInt.empty(),
+                Optional.empty());
+    }
+
+    private static boolean isRecorded(Entry entry, Map<EntryId, IndexRecord> records) {
+        IndexRecord record = records.get(entry.id());
+        IndexRecord parent = records.get(entry.parent());
+        Inode directory = entry.parent().equals(EntryId.ROOT) ? Inode.ROOT : parent == null ? null : parent.inode();
+        return record != null
+                && record.intent().isEmpty()
+                && record.revision().equals(entry.revision())
+                && record.content().equals(entry.content())
+                && record.attributes().equals(entry.attributes())
+                && record.diskName().name().equals(entry.name())
+                && record.diskName().directory().equals(directory);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Proposal;
+import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.disk.content.UndoneFiles;
+import java.util.List;
+import java.util.Optional;
+
+/// Encodes and decodes the history records that wait in [UnsentLines].
+public final class UndoneLineCodec {
+    private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
+
+    private UndoneLineCodec() {}
+
+    /// The stored form of a line is a command of the log, which every later version reads.
+    ///
+    /// An erasure finds the copy by the path of its line. The line therefore keeps that path, even if a directory
+    /// is renamed before the line is committed.
+    public static Bytes encode(UndoneFiles.Written file) {
+        Change.Undone change = new Change.Undone(
+                EntryPath.byNames(file.historyPath()),
+                file.observed().content(),
+                file.observed().attributes());
+        return CommandCodec.encode(new Command.Propose(proposal(change)));
+    }
+
+    public static Proposal proposal(Change.Undone change) {
+        return new Proposal(NO_OPERATION, List.of(change), List.of());
+    }
+
+    public static Optional<Change.Undone> decode(Bytes line) {
+        return CommandCodec.decode(line).orElse(null) instanceof Command.Propose(Proposal proposal)
+                        && proposal.changes().getFirst() instanceof Change.Undone change
+                ? Optional.of(change)
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.content.space.WriteRefused;
+import dev.lockstep.replication.materialize.StepResult;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.compare.Background;
+import dev.lockstep.replication.scan.compare.SmallContents;
+import dev.lockstep.replication.transfer.PeerContents;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings the contents that steps lack to the disk of their target, from other nodes or from another disk. Small ones
+/// are fetched in groups, and kept in memory like contents from the log. Owned by the control loop.
+final class Fetches {
+    private static final int ALONE_MAX = 64;
+    private static final int WAITING_MAX = 8192;
+    /// Of small contents that are requested, or have arrived since the last plan.
+    private static final int SMALL_BYTES_MAX = 4 << 20;
+    private static final String NOBODY =
+            "no server has its bytes; save it again, restore an older version, or delete it";
+    private static final Logger log = LoggerFactory.getLogger(Fetches.class);
+
+    private final ContentStore contents;
+    private final PeerContents peers;
+    private final StepRetries retries;
+    private final Background background;
+
+    private final Map<Content.File, Wanted> waiting = new HashMap<>();
+    private final Deque<Content.File> small = new ArrayDeque<>();
+    private final Deque<Content.File> alone = new ArrayDeque<>();
+    /// Subjects whose contents are being copied to another disk.
+    private final Set<Object> copying = new HashSet<>();
+    private int aloneUnderWay;
+    private long requestedBytes;
+    private long arrivedBytes;
+    private long handledIndex;
+
+    /// @param subjects of [StepRetries]
+    private record Wanted(RelativePath path, Set<Object> subjects) {}
+
+    Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
+        this.contents = contents;
+        this.peers = peers;
+        this.retries = retries;
+        this.background = background;
+    }
+
+    /// Whether the content is being fetched. If it is, the subject is tried again afterwards.
+    boolean joinFetch(Content.File content, Object subject) {
+        Wanted wanted = waiting.get(content);
+        if (wanted != null) {
+            wanted.subjects().add(subject);
+        }
+        return wanted != null;
+    }
+
+    /// Whether further requests wait until a plan has placed the contents that have arrived.
+    boolean isWaitingForPlan() {
+        return arrivedBytes > 0 && !small.isEmpty();
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /// Whether so much is being fetched that planning more steps makes no sense.
+    boolean isFull() {
+        return waiting.size() >= WAITING_MAX;
+    }
+
+    void add(StepResult.Missing missing, Object subject) {
+        missing.copy()
+                .ifPresentOrElse(
+                        copy -> copy(copy, missing.path(), subject),
+                        () -> fetch(missing.content(), missing.path(), subject));
+    }
+
+    private void copy(Staging.Copy copy, RelativePath path, Object subject) {
+        if (!copying.add(subject)) {
+            return;
+        }
+        Supplier<Optional<IOException>> making = () -> {
+            try {
+                copy.make();
+                return Optional.empty();
+            } catch (IOException refused) {
+                return Optional.of(refused);
+            }
+        };
+        background.run(making, refused -> {
+            copying.remove(subject);
+            if (refused.isPresent()) {
+                retries.failed(subject);
+                retries.explain(subject, path, String.valueOf(refused.get().getMessage()));
+            } else {
+                copy.made();
+                retries.retryNow(subject);
+            }
+        });
+    }
+
+    /// Does nothing if it [#isFull].
+    void fetch(Content.File content, RelativePath path, Object subject) {
+        boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
+        if (!joinFetch(content, subject) && !isFull()) {
+            waiting.put(content, new Wanted(path, new HashSet<>(Set.of(subject))));
+            (isSmall ? small : alone).add(content);
+        }
+    }
+
+    /// Requests the added contents. Call this after each plan.
+    ///
+    /// @param handled the control loop has every commit up to this log index
+    void start(long handled) {
+        handledIndex = handled;
+        arrivedBytes = 0;
+        request();
+    }
+
+    private void request() {
+        while (!small.isEmpty() && requestedBytes + arrivedBytes < SMALL_BYTES_MAX) {
+            List<Content.File> group = new ArrayList<>();
+            long bytes = 0;
+            while (!small.isEmpty()
+                    && group.size() < PeerContents.TOGETHER_MAX
+                    && bytes + small.getFirst().sizeBytes() <= PeerContents.TOGETHER_BYTES_MAX) {
+                bytes += small.getFirst().sizeBytes();
+                group.add(small.removeFirst());
+            }
+            requestedBytes += bytes;
+            var _ = peers.fetchTogether(group)
+                    .whenComplete((found, _) ->
+                            background.loop().execute(() -> take(group, found == null ? Map.of() : found)));
+        }
+        while (aloneUnderWay < ALONE_MAX && !alone.isEmpty()) {
+            Content.File content = alone.removeFirst();
+            Wanted wanted = Objects.requireNonNull(waiting.get(content));
+            if (wanted.subjects().stream().noneMatch(retries::isWaiting)) {
+                waiting.remove(content);
+                continue;
+            }
+            aloneUnderWay++;
+            var _ = peers.fetch(content, Optional.of(wanted.path()))
+                    .whenComplete((_, failure) -> background.loop().execute(() -> {
+                        aloneUnderWay--;
+                        reason(content, failure)
+                                .ifPresent(why ->
+                                        wanted.subjects().forEach(one -> retries.explain(one, wanted.path(), why)));
+                        ended(content, failure == null);
+                        request();
+                    }));
+        }
+    }
+
+    /// Why a fetch has failed, if it will not succeed without a person.
+    private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
+        return failure != null && contents.lost().contains(content)
+                ? Optional.of(NOBODY)
+                : WriteRefused.reason(failure);
+    }
+
+    private void take(List<Content.File> group, Map<Digest, Bytes> found) {
+        for (Content.File content : group) {
+            requestedBytes -= content.sizeBytes();
+            Bytes bytes = found.get(content.digest());
+            if (bytes == null) {
+                // Another peer may have it.
+                alone.add(content);
+            } else {
+                // Counts as newer than a sync point under way, which does not include it.
+                contents.inline().add(content.digest(), bytes, handledIndex + 1);
+                arrivedBytes += content.sizeBytes();
+                ended(content, true);
+            }
+        }
+        CommitIntake.spill(contents);
+        request();
+    }
+
+    private void ended(Content.File content, boolean isThere) {
+        Set<Object> subjects = Objects.requireNonNull(waiting.remove(content)).subjects();
+        boolean isNeeded = subjects.stream().anyMatch(retries::isWaiting);
+        if (!isThere) {
+            subjects.forEach(retries::notFetched);
+        } else if (isNeeded) {
+            subjects.forEach(retries::retryNow);
+        } else {
+            try {
+                contents.stagedToHistory(content.digest());
+            } catch (IOException staysStaged) {
+                log.atDebug().addKeyValue("cause", staysStaged.toString()).log("unneeded content stays staged");
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.scan.ChangingFiles;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the entries that stay in the backlog because of an edit in this folder. The commit of a large file can take
+/// indefinitely long, so a wait for placed commits must not depend on it. For the control loop.
+public record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
+    /// Whether a wait for placed commits skips the entry.
+    boolean isPassable(EntryId id) {
+        return isOnlyEditedHere(id)
+                || changing.all().stream().flatMap(this::entries).anyMatch(id::equals);
+    }
+
+    /// The files that change faster than they can be read, and that keep a revision of these entries from being placed.
+    public List<Problem> obstacles(Set<EntryId> waiting) {
+        return changing.all().stream()
+                .filter(file -> entries(file).anyMatch(id -> waiting.contains(id) && !isOnlyEditedHere(id)))
+                .toList();
+    }
+
+    /// Whether the current revision of a large file was placed, and then edited in this folder.
+    private boolean isOnlyEditedHere(EntryId id) {
+        IndexRecord record = index.main(id);
+        Item item = record == null ? null : observation.item(record.inode());
+        if (record == null
+                || item == null
+                || item.stamp().sizeBytes() <= Limits.INLINE_BYTES_MAX
+                || !observation.isDiffering(record.inode())) {
+            return false;
+        }
+        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+        return entry != null && entry.revision().equals(record.revision());
+    }
+
+    /// The entries at the file's path in the folder index and in the catalog.
+    private Stream<EntryId> entries(Problem file) {
+        return Stream.concat(
+                Optional.ofNullable(index.at(file.path())).map(IndexRecord::id).stream(),
+                catalog.read(view -> view.find(file.path())).map(Entry::id).stream());
+    }
+}

@@ -1,0 +1,372 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.LinkTargets;
+import dev.lockstep.base.model.naming.LockFiles;
+import dev.lockstep.base.model.naming.Rotation;
+import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.Obstacle;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.order.PendingChange.Pace;
+import dev.lockstep.replication.order.PendingChange.Place;
+import dev.lockstep.replication.order.PendingChange.Span;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.CommitPositions;
+import dev.lockstep.replication.replica.core.DeferredEntries;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the facts about the committed changes that this folder lacks, for one plan. Decides nothing.
+final class RemoteChanges {
+    private final SharedState shared;
+    private final Backlog backlog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Reconciler.Plan plan;
+    private final Conditions conditions;
+    private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
+    private final Map<Inode, Optional<IndexRecord>> directoryRecords = new HashMap<>();
+    private final Map<Inode, Boolean> wanted = new HashMap<>();
+    private final Map<RelativePath, Optional<DeferredEntries.Deferred>> firstDeferred = new HashMap<>();
+    private final Map<RelativePath, EntryId> deferredHeads = new HashMap<>();
+    private final long nowNanos;
+
+    /// The facts about an entry that its plan does not have.
+    interface Conditions {
+        /// The obstacle of an entry that the plan has no step for, and that no local change is in the way of.
+        HoldReason withoutStep(EntryId id);
+
+        /// Whether it has failed for so long that it is tried regardless of the order.
+        boolean isHopeless(EntryId id);
+
+        /// When an entry began to wait whose commit is unknown.
+        long sinceNanos(EntryId id);
+
+        /// Whether the comparison of index and catalog has begun only a moment ago.
+        boolean isComparing();
+    }
+
+    /// An entry as the catalog and the folder have it.
+    ///
+    /// @param entry  null if it was deleted
+    /// @param record null if the folder lacks it
+    /// @param step   null if the plan has none
+    record Lacking(
+            EntryId id,
+            @Nullable Entry entry,
+            @Nullable IndexRecord record,
+            @Nullable Step step) {}
+
+    RemoteChanges(SharedState shared, Reconciler.Plan plan, Conditions conditions, long nowNanos) {
+        this.shared = shared;
+        this.backlog = shared.backlog();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.plan = plan;
+        this.conditions = conditions;
+        this.nowNanos = nowNanos;
+    }
+
+    @Nullable
+    Entry entry(EntryId id) {
+        return plan.entries()
+                .computeIfAbsent(id, _ -> shared.stores().catalog().read(view -> Optional.ofNullable(view.entry(id))))
+                .orElse(null);
+    }
+
+    /// The first deferred entries of ordered directories, by the paths that their obstacles have.
+    Map<RelativePath, EntryId> deferredHeads() {
+        return deferredHeads;
+    }
+
+    /// @return empty if the folder has the entry's changes, or if they have no order
+    Optional<PendingChange<Lacking>> describe(Lacking lacking) {
+        Entry entry = lacking.entry();
+        IndexRecord record = lacking.record();
+        if (lacking.step() == null && !isPending(entry, record)) {
+            return Optional.empty();
+        }
+        boolean isRemoval = entry == null || lacking.step() instanceof Step.Remove;
+        Optional<RelativePath> here = record == null ? Optional.empty() : localPath(record.diskName());
+        Optional<RelativePath> path =
+                entry == null || isRemoval ? here : shared.agreed().of(entry);
+        if (path.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<RelativePath> ordered = shared.agreed()
+                .orderedAbove(path.get())
+                .or(() -> here.filter(one -> !one.equals(path.get())).flatMap(shared.agreed()::orderedAbove));
+        boolean isRemovedLater = lacking.step() == null && isRemoval;
+        if (isRemovedLater && ordered.isEmpty()) {
+            // Nothing waits for it.
+            return Optional.empty();
+        }
+        ChangeKind kind =
+                entry == null || isRemoval ? ofRemoval(entry, Objects.requireNonNull(record)) : kind(lacking, entry);
+        if (isRemovedLater && kind == ChangeKind.OTHER) {
+            // Another entry's step frees its name.
+            return Optional.empty();
+        }
+        PendingChange<Lacking> change = new PendingChange<>(
+                lacking, kind, place(lacking, path.get(), ordered), span(lacking, kind), Pace.USUAL, Optional.empty());
+        return Optional.of(obstacle(change).map(change::heldBy).orElse(change));
+    }
+
+    /// Nothing waits for the removal of an empty directory.
+    private boolean isPending(@Nullable Entry entry, @Nullable IndexRecord record) {
+        if (entry == null || record == null) {
+            return entry != null
+                    || (record != null && !record.content().isDirectory() && observation.item(record.inode()) != null);
+        }
+        return !record.content().equals(entry.content()) || isMoved(entry, record);
+    }
+
+    boolean isMoved(Entry entry, IndexRecord record) {
+        IndexRecord parent = entry.parent().equals(EntryId.ROOT) ? null : index.main(entry.parent());
+        Inode directory = entry.parent().equals(EntryId.ROOT) ? Inode.ROOT : parent == null ? null : parent.inode();
+        return !record.diskName().name().equals(entry.name())
+                || !record.diskName().directory().equals(directory);
+    }
+
+    private ChangeKind kind(Lacking lacking, Entry entry) {
+        IndexRecord record = lacking.record();
+        if (entry.content().isDirectory()) {
+            return record == null ? ChangeKind.NEW_DIRECTORY : ChangeKind.OTHER;
+        }
+        if (entry.content() instanceof Content.Symlink) {
+            return LockFiles.isOne(entry.name(), entry.content()) ? ChangeKind.OTHER : ChangeKind.SYMLINK;
+        }
+        // The new files in this folder wait for the ignore rules.
+        boolean isRules = entry.parent().equals(EntryId.ROOT) && entry.name().equals(IgnoreRules.FILE);
+        if (isRules || !backlog.isInOrder(lacking.id()) || conditions.isHopeless(lacking.id())) {
+            return ChangeKind.OTHER;
+        }
+        if (record == null) {
+            return ChangeKind.NEW_FILE;
+        }
+        if (isMoved(entry, record)) {
+            return Rotation.is(record.diskName().name(), entry.name()) ? ChangeKind.OTHER : ChangeKind.NEW_FILE;
+        }
+        return record.content().equals(entry.content()) ? ChangeKind.OTHER : ChangeKind.EDIT;
+    }
+
+    private ChangeKind ofRemoval(@Nullable Entry entry, IndexRecord record) {
+        return entry != null
+                        || isWanted(record)
+                        || LockFiles.isLock(record.diskName().name(), record.content())
+                ? ChangeKind.OTHER
+                : ChangeKind.DELETION;
+    }
+
+    /// Whether another entry has the name of a deleted one now, or that of a deleted directory above it.
+    private boolean isWanted(IndexRecord gone) {
+        Inode inode = gone.diskName().directory();
+        Boolean isAbove = wanted.get(inode);
+        if (isAbove != null) {
+            return isAbove;
+        }
+        IndexRecord directory = directoryRecords
+                .computeIfAbsent(inode, _ -> Optional.ofNullable(index.record(inode)))
+                .orElse(null);
+        if (directory != null && entry(directory.id()) == null) {
+            wanted.put(inode, false);
+            isAbove = isWanted(directory);
+            wanted.put(inode, isAbove);
+            return isAbove;
+        }
+        EntryId parent = directory == null ? EntryId.ROOT : directory.id();
+        return shared.stores()
+                .catalog()
+                .read(view -> view.child(parent, gone.diskName().name()) != null);
+    }
+
+    /// The plan lets a symlink wait for the files of its target. Here the target only explains why it has no step.
+    private Place place(Lacking lacking, RelativePath path, Optional<RelativePath> ordered) {
+        Entry entry = lacking.entry();
+        IndexRecord record = lacking.record();
+        if (entry == null || !(entry.content() instanceof Content.Symlink)) {
+            return new Place(path, ordered);
+        }
+        LinkTargets targets = shared.stores().linkTargets();
+        return new Place(
+                path,
+                ordered,
+                lacking.step() == null ? targets.of(path, entry.content()) : Optional.empty(),
+                record == null ? Optional.empty() : targets.of(path, record.content()));
+    }
+
+    private Span span(Lacking lacking, ChangeKind kind) {
+        EntryId id = lacking.id();
+        Entry entry = lacking.entry();
+        Backlog.Since since = backlog.since(id);
+        CommitPositions.Range range = backlog.positions().of(id, lacking::entry, backlog.handledIndex());
+        // A directory is made before its files, also if it was renamed later.
+        Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
+        Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
+        return new Span(
+                origin,
+                Completion.inLog(range.first()).min(Completion.inLog(last)),
+                Completion.inLog(last),
+                since == null ? conditions.sinceNanos(id) : since.nanos(),
+                conditions.isComparing()
+                        || (since != null
+                                && backlog.deferred()
+                                        .before(new DeferredEntries.Position(last, id), origin)
+                                        .isPresent()));
+    }
+
+    // --- obstacles ---
+
+    private Optional<Obstacle> obstacle(PendingChange<Lacking> change) {
+        Lacking lacking = change.subject();
+        if (lacking.step() == null && isChangedHere(lacking)) {
+            return Optional.of(new Obstacle(change.path(), HoldReason.LOCAL_CHANGE));
+        }
+        return inBacklog(change)
+                .or(() -> Optional.of(lacking.id())
+                        .filter(_ -> lacking.step() == null)
+                        .map(id -> new Obstacle(
+                                change.path(),
+                                plan.awaitingLater().contains(id)
+                                        ? HoldReason.LATER_FILES
+                                        : conditions.withoutStep(id)))
+                        // A symlink that waits keeps its old target, whatever it waits for.
+                        .map(own -> own.reason() == HoldReason.STUCK && change.kind() == ChangeKind.SYMLINK
+                                ? new Obstacle(own.path(), HoldReason.LATER_FILES)
+                                : own));
+    }
+
+    private boolean isChangedHere(Lacking lacking) {
+        Entry entry = lacking.entry();
+        IndexRecord record = lacking.record();
+        ProposedFiles undecided = shared.disk().undecided();
+        if (record != null || entry == null) {
+            return record != null
+                    && (observation.isDiffering(record.inode())
+                            || observation.isLost(record.inode())
+                            || undecided.contains(record.inode()));
+        }
+        IndexRecord parent = entry.parent().equals(EntryId.ROOT) ? null : index.main(entry.parent());
+        if (parent == null && !entry.parent().equals(EntryId.ROOT)) {
+            return false;
+        }
+        DiskName name = new DiskName(parent == null ? Inode.ROOT : parent.inode(), entry.name());
+        Item occupant = observation.at(name);
+        return undecided.contains(name) || (occupant != null && observation.isDiffering(occupant.inode()));
+    }
+
+    /// The change may have to wait for entries that are not in the window.
+    private Optional<Obstacle> inBacklog(PendingChange<Lacking> change) {
+        DeferredEntries deferred = backlog.deferred();
+        if (backlog.isComplete() && deferred.isEmpty()) {
+            return Optional.empty();
+        }
+        Completion last = change.span().last();
+        DeferredEntries.Position position = new DeferredEntries.Position(
+                new Revision(last.sequence(), (int) last.number()),
+                change.subject().id());
+        Optional<DeferredEntries.Deferred> head = change.ordered()
+                .flatMap(directory -> firstDeferred.computeIfAbsent(directory, deferred::firstIn))
+                .filter(first -> first.position().compareTo(position) < 0);
+        Optional<Problem> refusal = head.flatMap(DeferredEntries.Deferred::refusal);
+        if (refusal.isPresent()) {
+            deferredHeads.put(refusal.get().path(), head.orElseThrow().id());
+            return Optional.of(new Obstacle(refusal.get().path(), HoldReason.UNWRITABLE));
+        }
+        if (head.isEmpty()
+                && change.kind() == ChangeKind.DELETION
+                && deferred.isAnyArriving(last.sequence())
+                && change.ordered()
+                        .flatMap(directory -> firstDeferred.getOrDefault(directory, Optional.empty()))
+                        .isPresent()) {
+            return Optional.of(new Obstacle(change.path(), HoldReason.DELETED_LAST));
+        }
+        boolean isBehind = head.isPresent()
+                || (!backlog.isComplete() && (change.ordered().isPresent() || change.kind() == ChangeKind.DELETION))
+                || (change.kind() == ChangeKind.DELETION
+                        && change.ordered().isEmpty()
+                        && deferred.isAnyArriving(last.sequence()))
+                || (change.kind() == ChangeKind.NEW_FILE
+                        && backlog.since(change.subject().id()) != null
+                        && deferred.before(position, change.span().origin())
+                                .flatMap(files -> files.get(change.path().parent()))
+                                .isPresent());
+        return isBehind ? Optional.of(new Obstacle(change.path(), HoldReason.BACKLOG)) : Optional.empty();
+    }
+
+    // --- skipped versions ---
+
+    /// The times in which entries of the ordered directories had other names, or existed without being placed. The
+    /// paths of deleted entries are unknown, so each counts for every directory.
+    List<PendingChange<Lacking>> skipped(List<PendingChange<Lacking>> changes) {
+        List<PendingChange<Lacking>> skipped = new ArrayList<>();
+        Map<RelativePath, PendingChange<Lacking>> earliest = new LinkedHashMap<>();
+        for (PendingChange<Lacking> change : changes) {
+            Entry entry = change.subject().entry();
+            change.ordered()
+                    .ifPresent(directory -> earliest.merge(
+                            directory,
+                            change,
+                            (one, other) ->
+                                    other.span().first().isBefore(one.span().first()) ? other : one));
+            if (entry != null && change.ordered().isPresent() && change.kind() == ChangeKind.NEW_DIRECTORY) {
+                skipped.add(skipped(
+                        change,
+                        entry.revision(),
+                        backlog.positions().of(entry.id(), () -> entry, 0).last()));
+            }
+        }
+        long first = earliest.values().stream()
+                .mapToLong(change -> change.span().first().sequence())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        for (CommitPositions.Range range :
+                backlog.positions().skippedSince(new Revision(backlog.deferred().isEmpty() ? first : 0, 0))) {
+            earliest.values().forEach(change -> skipped.add(skipped(change, range.first(), range.last())));
+        }
+        return skipped;
+    }
+
+    private PendingChange<Lacking> skipped(PendingChange<Lacking> neighbor, Revision first, Revision last) {
+        return new PendingChange<>(
+                new Lacking(EntryId.ROOT, null, null, null),
+                ChangeKind.SKIPPED,
+                neighbor.place(),
+                new Span(Optional.empty(), Completion.inLog(first), Completion.inLog(last), nowNanos, false),
+                Pace.USUAL,
+                Optional.empty());
+    }
+
+    private Optional<RelativePath> localPath(DiskName diskName) {
+        return directories
+                .computeIfAbsent(
+                        diskName.directory(),
+                        _ -> Optional.ofNullable(observation.path(diskName)).map(RelativePath::parent))
+                .map(directory -> directory.child(diskName.name()));
+    }
+}

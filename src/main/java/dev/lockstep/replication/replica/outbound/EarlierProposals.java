@@ -1,0 +1,111 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.Receipt;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The proposals of earlier runs that have no outcome so far. Such a proposal may still reach the leader, so it counts
+/// as under way: if it was committed unnoticed, the next edit of the same file would conflict with it. Its fate is
+/// known once the session of this run is open. Owned by the control loop.
+final class EarlierProposals {
+    private final NodeId node;
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final ProposedFiles files;
+    private final Outcomes records;
+    private final Consumer<IndexRecord> changed;
+    private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
+
+    /// @param changed receives each file of a proposal that is decided
+    EarlierProposals(SharedState shared, Outcomes records, Consumer<IndexRecord> changed) {
+        this.node = shared.cluster().node();
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.files = shared.disk().undecided();
+        this.records = records;
+        this.changed = changed;
+    }
+
+    int size() {
+        return undecided.size();
+    }
+
+    /// The highest session number that the catalog or one of these proposals has for this node.
+    long usedSession() {
+        return undecided.keySet().stream()
+                .mapToLong(OperationId::incarnation)
+                .reduce(catalog.read(view -> view.session(node)).incarnation(), Math::max);
+    }
+
+    /// Records the outcomes of proposals that were decided after the last run had ended, and waits for the others.
+    void resume(List<ProposalRecord> before) {
+        for (ProposalRecord proposal : before) {
+            List<Outcome> outcomes = storedOutcomes(proposal);
+            boolean isAnyAgreed =
+                    proposal.changes().stream().anyMatch(part -> !part.agreed().isEmpty());
+            if (outcomes.isEmpty() && isAnyAgreed) {
+                undecided.put(proposal.operation(), proposal);
+                proposal.changes().forEach(part -> files.add(part.agreed()));
+                continue;
+            }
+            for (int i = 0; i < outcomes.size(); i++) {
+                records.record(proposal.changes().get(i), outcomes.get(i));
+                // The folder was not scanned yet: the file may be elsewhere now.
+                proposal.changes().get(i).agreed().forEach(agreed -> observation.settle(agreed.inode()));
+            }
+            index.decided(proposal.operation());
+        }
+    }
+
+    private List<Outcome> storedOutcomes(ProposalRecord proposal) {
+        return catalog.read(view -> view.outcomes(proposal.receipt()));
+    }
+
+    /// Takes the outcomes of a commit of any node.
+    void answered(Receipt answered, List<Outcome> outcomes) {
+        ProposalRecord late = undecided.get(answered.operation());
+        if (late != null && !outcomes.isEmpty() && late.receipt().matches(answered)) {
+            decided(late, outcomes);
+        }
+    }
+
+    /// Every proposal of an earlier session has taken effect by now, or never will.
+    void sessionOpened() {
+        List.copyOf(undecided.values()).forEach(late -> decided(late, storedOutcomes(late)));
+    }
+
+    /// @param outcomes none if it never took effect, or if the catalog has forgotten them
+    private void decided(ProposalRecord late, List<Outcome> outcomes) {
+        undecided.remove(late.operation());
+        for (int i = 0; i < late.changes().size(); i++) {
+            ProposalRecord.RecordedChange part = late.changes().get(i);
+            files.remove(part.agreed());
+            Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
+            // Observed without a record so far, they count as missing only now.
+            List<Inode> gone = part.agreed().stream()
+                    .map(IndexRecord::inode)
+                    .filter(one -> observation.item(one) == null)
+                    .toList();
+            outcome.ifPresent(known -> records.record(part, known));
+            gone.forEach(observation::miss);
+            part.agreed().forEach(changed);
+        }
+        index.decided(late.operation());
+    }
+}

@@ -1,0 +1,265 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.Precedence;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.UndoneFiles;
+import dev.lockstep.disk.content.UnheldContents;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.replication.materialize.Locations;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.core.UndoneLineCodec;
+import dev.lockstep.replication.scan.compare.Background;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies a [Precedence] other than the log's to changes in the folder: while a node joins with `--ours` or
+/// `--theirs`, and always on a reader. A reader is a Raft learner that places every commit and never votes; a cluster
+/// has at most 25. Its files stay writable, but changes are undone unless it joined with `--writes`.
+///
+/// To undo a change, it is decided here instead of in the log: the index takes the file as it is for an outdated
+/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog. Before that, a
+/// written file gets a copy in [UndoneFiles], and a line that [UndoneLines] sends to the history. While no copy can
+/// be kept, the change stays. `ReaderGate` refuses a reader's other proposals. Owned by the control loop.
+public final class LocalChangePolicy implements TurnTaker {
+    /// No catalog has entries from here on.
+    private static final long NO_ENTRY = 1L << 62;
+
+    /// Not [Revision#NONE]: a lock file with that would be proposed again.
+    private static final Revision NEVER_COMMITTED = new Revision(0, 1);
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(LocalChangePolicy.class);
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Locations locations;
+    private final UndoneFiles undone;
+    private final UnheldContents lost;
+    private final Background background;
+    private final LongSupplier clock;
+    /// Groups whose copies could not be kept, oldest first. They count as pending, which bounds their number.
+    private final Deque<Failed> failed = new ArrayDeque<>();
+
+    private volatile Precedence precedence = Precedence.LOG;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private long lastId = NO_ENTRY;
+
+    /// Receives the result of [#undo].
+    interface Undone {
+        /// @param outcome empty if the change has to be observed again
+        void decided(Step.ProposedChange proposed, Optional<Outcome> outcome);
+    }
+
+    private enum Keeping {
+        DONE,
+        /// A file is no longer as it was observed.
+        CHANGED,
+        FAILED
+    }
+
+    private record Failed(long retryAtNanos, Runnable withdraw) {}
+
+    public LocalChangePolicy(SharedState shared, Background background, LongSupplier clock) {
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.locations = shared.locations();
+        this.undone = shared.stores().undone();
+        this.lost = shared.stores().contents().lost();
+        this.background = background;
+        this.clock = clock;
+    }
+
+    /// Any thread.
+    public void prefer(Precedence now) {
+        precedence = now;
+    }
+
+    public boolean isOfTheLog() {
+        return precedence == Precedence.LOG;
+    }
+
+    boolean isUndoing() {
+        return precedence == Precedence.THEIRS;
+    }
+
+    /// With [Precedence#OURS], turns a new file into an edit of the entry that has its name. So does any file
+    /// that is saved where no server has the bytes of the entry.
+    Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
+        Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
+        return theirs != null && proposed.change().first() instanceof Change.Put put
+                ? new Step.ProposedChange(
+                        new Change.Put(
+                                put.entryPath(),
+                                Optional.of(theirs.id()),
+                                theirs.revision(),
+                                put.content(),
+                                put.attributes()),
+                        List.of(proposed.agreed().getFirst().being(theirs.id(), theirs.revision(), false)))
+                : proposed;
+    }
+
+    private @Nullable Entry lostAt(Step.ProposedChange proposed) {
+        if (lost.isEmpty()
+                || !(proposed.change().first() instanceof Change.Put put)
+                || put.content().isDirectory()) {
+            return null;
+        }
+        Entry entry = put.entry().isPresent()
+                ? catalog.read(view -> view.entry(put.entry().get()))
+                : namesake(proposed);
+        return entry != null && lost.contains(entry.content()) ? entry : null;
+    }
+
+    /// The file that the catalog has under the name of a new one, and the folder lacks.
+    private @Nullable Entry namesake(Step.ProposedChange proposed) {
+        if (!(proposed.change().first() instanceof Change.Put put)
+                || put.entry().isPresent()
+                || put.content().isDirectory()) {
+            return null;
+        }
+        return catalog.read(view -> view.find(put.entryPath().path()))
+                .filter(entry -> !entry.content().isDirectory() && index.main(entry.id()) == null)
+                .orElse(null);
+    }
+
+    /// Keeps the written files in the background, and then decides all changes, in order.
+    void undo(List<Step.ProposedChange> group, Undone then) {
+        List<UndoneFiles.Written> written =
+                group.stream().flatMap(proposed -> version(proposed).stream()).toList();
+        if (written.isEmpty()) {
+            // Names are freed before the files that have taken them are decided.
+            background.loop().execute(() -> decide(group, Keeping.DONE, then));
+        } else {
+            background.run(() -> keep(written), keeping -> decide(group, keeping, then));
+        }
+    }
+
+    /// Like [#undo], for files that need no copy because the cluster has had them.
+    void drop(List<Step.ProposedChange> group, Undone then) {
+        background
+                .loop()
+                .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
+    }
+
+    /// The file or symlink that a change has written.
+    private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
+        if (!(proposed.change().first() instanceof Change.Put put)
+                || put.content().isDirectory()) {
+            return Optional.empty();
+        }
+        IndexRecord file = proposed.agreed().getFirst();
+        RelativePath path = Objects.requireNonNullElse(
+                locations.path(file.diskName()), put.entryPath().path());
+        IndexRecord before = put.entry().map(index::main).orElse(null);
+        Content held = before == null ? null : before.content();
+        boolean isCommitted = before != null && before.revision().logIndex() > 0;
+        Content live = put.entry()
+                .map(id -> catalog.<@Nullable Entry>read(view -> view.entry(id)))
+                .map(Entry::content)
+                .orElse(null);
+        RelativePath historyPath = catalog.read(view -> pathInCatalog(view, put.entryPath()));
+        return Optional.of(
+                new UndoneFiles.Written(path, historyPath, file, isCommitted ? held : live, isCommitted ? null : held));
+    }
+
+    /// A program may have renamed a directory above the file. That is undone too, so the catalog's names count.
+    private static RelativePath pathInCatalog(Catalog.View view, EntryPath observed) {
+        RelativePath path = RelativePath.ROOT;
+        for (EntryPath.Ancestor directory : observed.ancestors()) {
+            RelativePath agreed = directory.isKnown() ? view.path(directory.id()) : null;
+            path = agreed == null ? path.child(directory.name()) : agreed;
+        }
+        return path.child(observed.name());
+    }
+
+    /// On a worker.
+    private Keeping keep(List<UndoneFiles.Written> versions) {
+        try {
+            for (UndoneFiles.Written version : versions) {
+                if (!undone.keep(version, UndoneLineCodec.encode(version))) {
+                    return Keeping.CHANGED;
+                }
+            }
+            return Keeping.DONE;
+        } catch (IOException notKept) {
+            warn(notKept);
+            return Keeping.FAILED;
+        }
+    }
+
+    private void decide(List<Step.ProposedChange> group, Keeping keeping, Undone then) {
+        Runnable withdraw = () -> group.forEach(proposed -> then.decided(proposed, Optional.empty()));
+        switch (keeping) {
+            case CHANGED -> withdraw.run();
+            case FAILED -> failed.addLast(new Failed(clock.getAsLong() + RETRY.toNanos(), withdraw));
+            case DONE ->
+                group.forEach(proposed -> {
+                    undone.use()
+                            .undid(
+                                    proposed.change().first() instanceof Change.Put put
+                                                    && !put.content().isDirectory()
+                                            ? put.entryPath().path()
+                                            : null);
+                    then.decided(proposed, Optional.of(outcome(proposed)));
+                });
+        }
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        while (restNanos(nowNanos) == 0) {
+            failed.removeFirst().withdraw().run();
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return failed.isEmpty() ? NEVER : Math.max(0, failed.getFirst().retryAtNanos() - nowNanos);
+    }
+
+    private void warn(IOException cause) {
+        if (!hasWarned.getAndSet(true)) {
+            log.atWarn()
+                    .addKeyValue("cause", cause.getMessage())
+                    .log("a change stays in the folder until a copy can be kept");
+        }
+    }
+
+    private Outcome outcome(Step.ProposedChange proposed) {
+        if (!(proposed.change().first() instanceof Change.Put put)) {
+            return new Outcome.Overruled("undone");
+        }
+        return put.entry()
+                .or(() -> Optional.ofNullable(namesake(proposed)).map(Entry::id))
+                .map(entry -> new Outcome.Accepted(entry, Revision.NONE))
+                .orElseGet(() -> new Outcome.Accepted(unusedId(), NEVER_COMMITTED));
+    }
+
+    private EntryId unusedId() {
+        do {
+            lastId++;
+        } while (!index.of(new EntryId(lastId)).isEmpty());
+        return new EntryId(lastId);
+    }
+}

@@ -1,0 +1,447 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.naming.LinkTargets;
+import dev.lockstep.base.model.naming.LockFiles;
+import dev.lockstep.base.model.naming.Rotation;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.order.PendingChange.Pace;
+import dev.lockstep.replication.order.PendingChange.Place;
+import dev.lockstep.replication.order.PendingChange.Span;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.LongFiles;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.scan.CloseOrder;
+import dev.lockstep.replication.scan.ClosedFile;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.UnscannedFiles;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the facts about the changes in this folder that are still to be proposed, as far as no plan is needed for
+/// them. Decides nothing. Owned by the control loop.
+final class LocalChanges {
+    /// The subject of a change that has no file.
+    static final Inode NO_FILE = Inode.ASIDE;
+
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Scans scans;
+    private final Backlog backlog;
+    private final CloseOrder order;
+    private final OpenProposals proposals;
+    private final LinkTargets targets;
+    private final LongFiles<Inode> longFiles;
+
+    /// The changes without a [ClosedFile] that the last pass had.
+    private Map<Inode, Noticed> noticed = new HashMap<>();
+
+    /// A change that the last complete pass did not have was made after this hint.
+    private long completeSequence;
+
+    /// @param after    the sequence number of a hint from before the change
+    /// @param drain    after it the events of the change are taken; 0 if nothing depends on that
+    /// @param position empty until then
+    private record Noticed(long sinceNanos, long after, long drain, Optional<Completion> position) {}
+
+    LocalChanges(SharedState shared, CloseOrder order, OpenProposals proposals) {
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.scans = shared.scans();
+        this.backlog = shared.backlog();
+        this.order = order;
+        this.proposals = proposals;
+        this.targets = shared.stores().linkTargets();
+        this.longFiles = new LongFiles<>(shared.cluster().peers()::sendingSpeed);
+    }
+
+    /// Looks at all changes. The result is valid until the next comparison.
+    Survey survey(long nowNanos) {
+        return new Survey(nowNanos);
+    }
+
+    /// The changes at one moment.
+    final class Survey {
+        private final long nowNanos;
+        private final UnscannedFiles unscanned = order.unscanned();
+        private final Map<Inode, Noticed> before = noticed;
+        private final Map<Inode, ClosedFile> closed = new LinkedHashMap<>();
+        private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
+        private final Map<Inode, Boolean> retaken = new HashMap<>();
+        private final SequencedMap<Inode, PendingChange<Inode>> changes = new LinkedHashMap<>();
+        private final Map<Inode, Long> underWay = new HashMap<>();
+        private final Set<Inode> withoutContent = new HashSet<>();
+        private final OrderedEvents events;
+        private long drain;
+
+        private Survey(long nowNanos) {
+            this.nowNanos = nowNanos;
+            noticed = new HashMap<>();
+            order.waiting(backlog.resting())
+                    .forEach(file -> closed.merge(file.item().inode(), file, ClosedFile::ofBothNames));
+            this.events = new OrderedEvents(order.names(), scans, observation, index, proposals.files());
+            Stream.of(
+                            closed.keySet(),
+                            events.files(),
+                            backlog.resting(),
+                            backlog.dirty().files())
+                    .forEach(files -> files.forEach(file -> add(file, false)));
+            longFiles
+                    .among(underWay, nowNanos)
+                    .forEach(file -> changes.computeIfPresent(file, (_, change) -> change.with(Pace.SLOW)));
+            completeSequence = observation.isComplete() ? scans.lastSequence() : completeSequence;
+        }
+
+        /// The changes of files, and after them the skipped versions.
+        List<PendingChange<Inode>> changes() {
+            List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
+            all.addAll(events.skipped());
+            return all;
+        }
+
+        OrderedEvents events() {
+            return events;
+        }
+
+        Optional<ClosedFile> closed(Inode file) {
+            return Optional.ofNullable(closed.get(file));
+        }
+
+        /// Whether the change of the file is proposed even if a majority lacks its content.
+        boolean goesWithoutContent(Inode file) {
+            return withoutContent.contains(file);
+        }
+
+        /// @param isPlanned whether a plan has a change for the file, even if it seems to have none
+        void add(Inode file, boolean isPlanned) {
+            if (changes.containsKey(file)) {
+                return;
+            }
+            ClosedFile known = closed.get(file);
+            Item item = known == null ? observation.item(file) : known.item();
+            IndexRecord record = known != null && known.isNew() ? null : index.record(file);
+            if (item == null && record != null && !proposals.files().contains(file)) {
+                addDeletion(record);
+            } else if (item != null && (isPlanned || known != null || isChanged(item, record))) {
+                RelativePath path = known != null && isAt(item, known.path()) ? known.path() : path(item.diskName());
+                if (path != null) {
+                    changes.put(file, describe(item, record, path));
+                }
+            }
+        }
+
+        /// A shortcut for the files of a directory whose path is known in this pass.
+        private boolean isAt(Item item, RelativePath path) {
+            Optional<RelativePath> directory =
+                    directories.getOrDefault(item.diskName().directory(), Optional.empty());
+            return directory.isPresent()
+                    && directory.get().equals(path.parent())
+                    && item.diskName().name().equals(path.name());
+        }
+
+        private boolean isChanged(Item item, @Nullable IndexRecord record) {
+            IndexRecord agreed = proposals.files().agreed(item.inode()).orElse(record);
+            return observation.isDiffering(item.inode())
+                    && (agreed == null
+                            || !agreed.diskName().equals(item.diskName())
+                            || !item.hasContentOf(agreed)
+                            || (events.of(item.inode()).isPresent()
+                                    && !agreed.attributes().equals(item.attributes())));
+        }
+
+        // --- files, symlinks and directories ---
+
+        private PendingChange<Inode> describe(Item item, @Nullable IndexRecord record, RelativePath path) {
+            Optional<OrderedEvents.Seen> seen = events.of(item.inode());
+            // New files wait for the ignore rules, so those must not wait for any file.
+            boolean isRules = path.equals(FolderRules.PATH);
+            Optional<RelativePath> ordered =
+                    isRules ? Optional.empty() : order.names().orderedAbove(path);
+            ordered = ordered.isPresent() || isRules ? ordered : seen.map(OrderedEvents.Seen::directory);
+            ChangeKind kind = isRules ? ChangeKind.OTHER : kind(item, record, path, ordered.isPresent());
+            IndexRecord replaced = kind == ChangeKind.SYMLINK && record == null ? index.at(item.diskName()) : record;
+            Place place = new Place(
+                    path,
+                    ordered,
+                    targets.of(path, item.content()),
+                    replaced == null ? Optional.empty() : targets.of(path, replaced.content()));
+            ClosedFile file = closed.get(item.inode());
+            Timing timing = file != null
+                    ? new Timing(
+                            seen.isPresent() ? seen.get().first().min(file.first()) : file.first(),
+                            file.closing(),
+                            file.sinceNanos(),
+                            file.horizon())
+                    : seen.map(Timing::of).orElseGet(() -> withoutEvent(item, kind, place));
+            Pace pace = file != null && file.isBesideBulkCopy() && unscanned.isBulkCopy()
+                    ? Pace.BESIDE_BULK_COPY
+                    : Pace.USUAL;
+            PendingChange<Inode> change =
+                    new PendingChange<>(item.inode(), kind, place, span(timing, kind, pace), pace, Optional.empty());
+            Optional<HoldReason> reason = ofContent(change, item, record);
+            reason = reason.isPresent() ? reason : ofPosition(change, timing);
+            return reason.isPresent() ? change.heldBy(reason.get()) : change;
+        }
+
+        private ChangeKind kind(Item item, @Nullable IndexRecord record, RelativePath path, boolean isOrdered) {
+            if (item.content().isDirectory()) {
+                return record == null ? ChangeKind.NEW_DIRECTORY : ChangeKind.OTHER;
+            }
+            if (item.content() instanceof Content.Symlink) {
+                return LockFiles.isOne(path.name(), item.content()) ? ChangeKind.OTHER : ChangeKind.SYMLINK;
+            }
+            ClosedFile file = closed.get(item.inode());
+            boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
+            boolean isAwaited = file != null
+                    || isRenamed
+                    || events.of(item.inode())
+                            .filter(OrderedEvents.Seen::isOfVersion)
+                            .isPresent();
+            if (!isAwaited && (item.isOpen() || scans.mayBeOpen(path))) {
+                return ChangeKind.OPEN_FILE;
+            }
+            if (record != null && (isRenamed ? !isOrdered && isRotated(item, record) : item.hasContentOf(record))) {
+                return ChangeKind.OTHER;
+            }
+            boolean isNew = (file != null && file.isNew())
+                    || ((record == null || isRenamed) && index.at(item.diskName()) == null);
+            return isNew ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
+        }
+
+        /// A file that changed before its rename gets the new name together with that content. A rotated log does not
+        /// wait for that here, and a file that stays open waits for a minute at most.
+        private Optional<HoldReason> ofContent(PendingChange<Inode> change, Item item, @Nullable IndexRecord record) {
+            if (proposals.isAnyEarlier()) {
+                return Optional.of(HoldReason.EARLIER_RUN);
+            }
+            if (proposals.files().contains(item.inode())
+                    || (record == null
+                            && proposals.files().contains(item.diskName().directory()))) {
+                return Optional.of(HoldReason.UNDECIDED);
+            }
+            boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
+            if (change.kind() == ChangeKind.OTHER
+                    || (record != null && isRenamed && (item.hasContentOf(record) || isEndless(change, item)))) {
+                withoutContent.add(item.inode());
+            }
+            if (!(item.content() instanceof Content.File content) || withoutContent.contains(item.inode())) {
+                return Optional.empty();
+            }
+            Optional<HoldReason> reason =
+                    item.isRead() ? proposals.copies().obstacle(content) : Optional.of(HoldReason.UNREAD);
+            if (reason.isPresent() && change.kind() != ChangeKind.OPEN_FILE) {
+                underWay.put(item.inode(), item.stamp().sizeBytes());
+            }
+            return reason;
+        }
+
+        private boolean isEndless(PendingChange<Inode> change, Item item) {
+            return nowNanos - change.span().sinceNanos() > OrderRules.SLOW_NANOS_MAX
+                    && (item.isOpen()
+                            || scans.mayBeOpen(change.path())
+                            || scans.changing().isListed(change.path()));
+        }
+
+        // --- deletions ---
+
+        /// No deletion is planned before the scan is complete, and outside of ordered directories nothing waits for
+        /// one.
+        private void addDeletion(IndexRecord record) {
+            Optional<OrderedEvents.Seen> seen = events.of(record.inode());
+            RelativePath path = path(record.diskName());
+            Optional<RelativePath> ordered = seen.map(OrderedEvents.Seen::directory)
+                    .or(() -> path == null ? Optional.empty() : order.names().orderedAbove(path));
+            if (path == null || (ordered.isEmpty() && !observation.isComplete())) {
+                return;
+            }
+            ChangeKind kind = isRetaken(record) || LockFiles.isLock(path.name(), record.content())
+                    ? ChangeKind.OTHER
+                    : ChangeKind.DELETION;
+            Timing timing = seen.map(
+                            one -> Timing.of(one).noEarlierThan(order.names().lastNamed(path)))
+                    .orElseGet(() -> notice(
+                            record.inode(),
+                            kind == ChangeKind.DELETION || ordered.isPresent(),
+                            () -> order.names().deletion(path)));
+            PendingChange<Inode> change = new PendingChange<>(
+                    record.inode(),
+                    kind,
+                    new Place(path, ordered),
+                    span(timing, kind, Pace.USUAL),
+                    Pace.USUAL,
+                    Optional.empty());
+            Optional<HoldReason> reason =
+                    proposals.isAnyEarlier() ? Optional.of(HoldReason.EARLIER_RUN) : ofPosition(change, timing);
+            changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
+        }
+
+        /// Whether something else has the name of a missing file now, or that of a missing directory above it.
+        private boolean isRetaken(IndexRecord gone) {
+            Inode directory = gone.diskName().directory();
+            Boolean isAbove = retaken.get(directory);
+            if (isAbove == null) {
+                retaken.put(directory, false);
+                IndexRecord above = observation.isLost(directory) ? index.record(directory) : null;
+                isAbove = above != null && isRetaken(above);
+                retaken.put(directory, isAbove);
+            }
+            return isAbove || observation.at(gone.diskName()) != null;
+        }
+
+        // --- positions ---
+
+        private Timing withoutEvent(Item item, ChangeKind kind, Place place) {
+            boolean isInOrder = kind == ChangeKind.NEW_FILE
+                    || kind == ChangeKind.EDIT
+                    || kind == ChangeKind.SYMLINK
+                    || (place.ordered().isPresent() && kind != ChangeKind.OPEN_FILE);
+            long timeNanos = kind == ChangeKind.NEW_DIRECTORY
+                    ? item.stamp().birthNanos()
+                    : item.stamp().ctimeNanos();
+            return notice(
+                    item.inode(),
+                    isInOrder,
+                    () -> Completion.listed(
+                            timeNanos, place.path().depth(), item.stamp().inode()));
+        }
+
+        /// @param isInOrder false for a change that waits for no other: it counts as early as it may be
+        private Timing notice(Inode file, boolean isInOrder, Supplier<Completion> position) {
+            Noticed one = before.getOrDefault(file, new Noticed(nowNanos, completeSequence, 0, Optional.empty()));
+            if (isInOrder && one.drain() == 0) {
+                drain = drain == 0 ? order.drainSoon() : drain;
+                one = new Noticed(one.sinceNanos(), one.after(), drain, one.position());
+            }
+            if (isInOrder && one.position().isEmpty() && order.isDrained(one.drain())) {
+                one = new Noticed(one.sinceNanos(), one.after(), one.drain(), Optional.of(position.get()));
+            }
+            noticed.put(file, one);
+            Completion at =
+                    isInOrder ? one.position().orElseGet(position) : Completion.ofEvent(Long.MIN_VALUE, one.after());
+            boolean isCertain = !isInOrder || one.position().isPresent();
+            return new Timing(
+                    at,
+                    at,
+                    one.sinceNanos(),
+                    isCertain
+                            ? OptionalLong.of(at.isListed() ? scans.lastSequence() : at.sequence())
+                            : OptionalLong.empty());
+        }
+
+        private Span span(Timing timing, ChangeKind kind, Pace pace) {
+            boolean isAfterUnlisted = (kind == ChangeKind.NEW_FILE || kind == ChangeKind.EDIT)
+                    && nowNanos - timing.sinceNanos() < OrderRules.PATIENCE_NANOS
+                    && (timing.horizon().isEmpty()
+                            || (pace == Pace.BESIDE_BULK_COPY
+                                    ? unscanned.isAnyBesideBulkCopyBefore(
+                                            timing.last(), timing.horizon().getAsLong())
+                                    : unscanned.isAnyBefore(
+                                            timing.last(), timing.horizon().getAsLong(), RelativePath.ROOT)));
+            return new Span(Optional.empty(), timing.first(), timing.last(), timing.sinceNanos(), isAfterUnlisted);
+        }
+
+        /// Whether changes may be unknown so far that this one would wait for without a limit.
+        private Optional<HoldReason> ofPosition(PendingChange<Inode> change, Timing timing) {
+            if (change.kind() == ChangeKind.OPEN_FILE
+                    || (change.kind() == ChangeKind.OTHER && change.ordered().isEmpty())) {
+                return Optional.empty();
+            }
+            boolean isStrict = change.ordered().isPresent()
+                    || change.kind() == ChangeKind.SYMLINK
+                    || change.kind() == ChangeKind.DELETION;
+            if (timing.horizon().isEmpty() && (isStrict || !OrderRules.isOverdue(change, nowNanos))) {
+                return Optional.of(HoldReason.UNCONFIRMED);
+            }
+            long horizon = timing.horizon().orElse(Long.MAX_VALUE);
+            Predicate<RelativePath> mayPrecede =
+                    top -> unscanned.mayAnyPrecede(change.path(), timing.last(), horizon, top);
+            boolean isBehind = change.ordered().filter(mayPrecede).isPresent()
+                    || (change.kind() == ChangeKind.SYMLINK
+                            && change.place().target().filter(mayPrecede).isPresent())
+                    || (change.kind() == ChangeKind.NEW_FILE
+                            && (change.span().isAfterUnlisted()
+                                    || change.pace() != Pace.USUAL
+                                    || OrderRules.isOverdue(change, nowNanos))
+                            && unscanned.isAnyBefore(
+                                    timing.last(), horizon, change.path().parent()));
+            return isBehind ? Optional.of(HoldReason.UNSCANNED) : Optional.empty();
+        }
+
+        /// Missing directories have the paths of their records.
+        ///
+        /// @return null if directories seem to contain each other, or one is unknown
+        private @Nullable RelativePath path(DiskName diskName) {
+            Deque<Item> unknown = new ArrayDeque<>();
+            Inode at = diskName.directory();
+            while (!at.equals(Inode.ROOT) && directories.putIfAbsent(at, Optional.empty()) == null) {
+                Item item = observation.item(at);
+                IndexRecord record = item == null ? index.record(at) : null;
+                Item directory = record == null ? item : Item.of(record);
+                if (directory == null) {
+                    return null;
+                }
+                unknown.push(directory);
+                at = directory.diskName().directory();
+            }
+            Optional<RelativePath> path = at.equals(Inode.ROOT)
+                    ? Optional.of(RelativePath.ROOT)
+                    : directories.getOrDefault(at, Optional.empty());
+            for (Item directory : unknown) {
+                path = path.map(above -> above.child(directory.diskName().name()));
+                directories.put(directory.inode(), path);
+            }
+            return path.map(above -> above.child(diskName.name())).orElse(null);
+        }
+    }
+
+    /// Whether a file has got the next name of a rotation, and has not been rewritten.
+    static boolean isRotated(Item item, IndexRecord record) {
+        return Rotation.is(record.diskName().name(), item.diskName().name())
+                && (item.hasContentOf(record)
+                        || (item.isRead()
+                                ? item.hasGrownFrom(record)
+                                : item.stamp().isLongerThan(record.stamp())));
+    }
+
+    /// @param horizon see [ClosedFile#horizon]
+    private record Timing(Completion first, Completion last, long sinceNanos, OptionalLong horizon) {
+        /// A new directory does not wait for its own listing, which has the number of its event.
+        private static Timing of(OrderedEvents.Seen seen) {
+            return new Timing(
+                    seen.first(),
+                    seen.last(),
+                    seen.sinceNanos(),
+                    OptionalLong.of(seen.last().sequence() - 1));
+        }
+
+        private Timing noEarlierThan(Completion position) {
+            return new Timing(first, last.max(position), sinceNanos, horizon);
+        }
+    }
+}

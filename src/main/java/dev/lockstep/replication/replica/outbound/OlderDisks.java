@@ -1,0 +1,164 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.recovery.FirstTurn;
+import dev.lockstep.replication.replica.recovery.FolderAge;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.DeletionGuard;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the fate of the local changes while [FolderAge] finds a disk older than the index. Nothing is proposed
+/// until an administrator has chosen: to restore the disk, which drops its [OutdatedFiles] and proposes the edits; or
+/// to roll the cluster back, which proposes everything. A disk that the index has never known is restored without
+/// asking. If a scan finds no difference, there is nothing to decide. Owned by the control loop.
+public final class OlderDisks implements TurnTaker {
+    private final SharedState shared;
+    private final FolderAge age;
+    private final DeletionGuard guard;
+    private final Scans scans;
+    private final OpenProposals proposals;
+    private final LocalChangePolicy localChanges;
+    private final FirstTurn first;
+    private final Supplier<CompletableFuture<Void>> barrier;
+    /// The disks for which a scan was begun.
+    private Set<Long> known = Set.of();
+    private boolean isRestoreOrdered;
+    /// Null unless disks are being restored.
+    private @Nullable OutdatedFiles outdated;
+    private boolean isJournalRead;
+
+    /// @param barrier scans the folder, and completes once the changes in it are decided
+    public OlderDisks(
+            SharedState shared,
+            FolderAge age,
+            OpenProposals proposals,
+            LocalChangePolicy localChanges,
+            FirstTurn first,
+            Supplier<CompletableFuture<Void>> barrier) {
+        this.shared = shared;
+        this.age = age;
+        this.guard = shared.disk().guard();
+        this.scans = shared.scans();
+        this.proposals = proposals;
+        this.localChanges = localChanges;
+        this.first = first;
+        this.barrier = barrier;
+    }
+
+    /// @return those of the planned changes that may be proposed now
+    List<List<Step.ProposedChange>> admit(List<List<Step.ProposedChange>> groups) {
+        if (!groups.isEmpty()) {
+            age.check();
+        }
+        if (groups.isEmpty() || age.older().isEmpty() || !localChanges.isOfTheLog()) {
+            return groups;
+        }
+        OutdatedFiles files = outdated;
+        if (files == null || !isJournalRead || !known.equals(age.older().keySet())) {
+            haltIfUndecided();
+            return List.of();
+        }
+        List<List<Step.ProposedChange>> edits = new ArrayList<>();
+        for (List<Step.ProposedChange> group : groups) {
+            List<Step.ProposedChange> dropped = files.among(group);
+            if (dropped.isEmpty()) {
+                edits.add(group.stream().map(files::withTrueBase).toList());
+            } else {
+                // The rest of the group is planned again afterwards.
+                dropped.forEach(files::dropped);
+                proposals.drop(dropped);
+            }
+        }
+        return edits;
+    }
+
+    private void haltIfUndecided() {
+        age.older().values().stream()
+                .filter(disk -> disk.isRecorded() && !isRestoreOrdered)
+                .findFirst()
+                .ifPresent(disk -> guard.haltForAge(disk.top()));
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        if (age.older().isEmpty()) {
+            return;
+        }
+        if (!known.equals(age.older().keySet())) {
+            known = Set.copyOf(age.older().keySet());
+            isRestoreOrdered = false;
+            endRestore();
+            scans.folder();
+        } else if (!localChanges.isOfTheLog() || (outdated == null && isFolderAsRecorded())) {
+            accept();
+        } else if (outdated != null) {
+            boolean wasRead = isJournalRead;
+            isJournalRead = outdated.read();
+            shared.backlog().planIf(isJournalRead && !wasRead);
+        } else if (mayRestore()) {
+            beginRestore();
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        boolean isDue = !known.equals(age.older().keySet()) || (outdated == null ? mayRestore() : !isJournalRead);
+        return isDue ? 0 : NEVER;
+    }
+
+    private boolean isFolderAsRecorded() {
+        Observation observation = shared.observation();
+        return !scans.isWalking() && scans.size() == 0 && observation.isComplete() && !observation.isAnyDiffering();
+    }
+
+    private boolean mayRestore() {
+        return !known.isEmpty()
+                && first.isCaughtUp()
+                && (isRestoreOrdered || age.older().values().stream().noneMatch(FolderAge.Older::isRecorded));
+    }
+
+    private void beginRestore() {
+        OutdatedFiles files = new OutdatedFiles(shared, age.older());
+        outdated = files;
+        isJournalRead = false;
+        var _ = barrier.get().thenRun(() -> {
+            if (files.equals(outdated) && known.equals(age.older().keySet())) {
+                accept();
+            }
+        });
+    }
+
+    private void endRestore() {
+        if (outdated != null) {
+            outdated.close();
+            outdated = null;
+        }
+    }
+
+    /// Brings the older disks up to date, and keeps the edits on them.
+    public void restore() {
+        if (guard.isHaltedForAge()) {
+            known = Set.copyOf(age.older().keySet());
+            isRestoreOrdered = true;
+            guard.endHaltForAge();
+        }
+    }
+
+    /// The differences of the older disks are proposed like any other change.
+    public void accept() {
+        age.accept();
+        known = Set.of();
+        isRestoreOrdered = false;
+        endRestore();
+        guard.endHaltForAge();
+        shared.backlog().planIf(true);
+    }
+}

@@ -1,0 +1,158 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.scan.NameEvents;
+import dev.lockstep.replication.scan.NameEvents.Event;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The events in ordered directories at one moment, matched with the files that they are about. Each event is also a
+/// skipped change of its own, which keeps its span in one batch, and holds later changes until its path is compared.
+final class OrderedEvents {
+    /// For each directory. The later ones wait.
+    private static final int AT_ONCE = 2048;
+
+    private final NameEvents names;
+    private final Scans scans;
+    private final Observation observation;
+    private final FolderIndex index;
+    private final ProposedFiles undecided;
+    private final Map<RelativePath, Optional<Inode>> directories = new HashMap<>();
+    private final Map<Inode, Seen> files = new LinkedHashMap<>();
+    private final List<PendingChange<Inode>> skipped = new ArrayList<>();
+
+    /// The events whose paths have no change left, by their ordered directory.
+    private final Map<RelativePath, List<Event>> finished = new HashMap<>();
+
+    /// The events about one file.
+    ///
+    /// @param isOfVersion see [Event#isOfVersion]
+    record Seen(RelativePath directory, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
+        private Seen then(Seen next) {
+            return new Seen(
+                    directory, first.min(next.first), last.max(next.last), sinceNanos, isOfVersion || next.isOfVersion);
+        }
+    }
+
+    OrderedEvents(NameEvents names, Scans scans, Observation observation, FolderIndex index, ProposedFiles undecided) {
+        this.names = names;
+        this.scans = scans;
+        this.observation = observation;
+        this.index = index;
+        this.undecided = undecided;
+        names.byDirectory().forEach((directory, events) -> {
+            Iterator<Event> next = events.iterator();
+            for (int i = 0; i < AT_ONCE && next.hasNext(); i++) {
+                match(directory, next.next());
+            }
+            if (next.hasNext()) {
+                skipped.add(skipped(directory, next.next()).heldBy(HoldReason.UNSCANNED));
+            }
+        });
+    }
+
+    private void match(RelativePath directory, Event event) {
+        RelativePath path = event.path();
+        Optional<DiskName> diskName = directory(path.parent()).map(inode -> new DiskName(inode, path.name()));
+        Optional<Inode> now = diskName.map(observation::at).map(Item::inode).filter(observation::isDiffering);
+        Optional<Inode> before = diskName.map(index::at)
+                .map(IndexRecord::inode)
+                .filter(inode -> observation.isDiffering(inode) || observation.isLost(inode));
+        Seen seen = new Seen(directory, event.first(), event.last(), event.sinceNanos(), event.isOfVersion());
+        Stream.concat(now.stream(), before.stream()).forEach(inode -> files.merge(inode, seen, Seen::then));
+        PendingChange<Inode> change = skipped(directory, event);
+        boolean isUnscanned = scans.isPending(path) && (event.isOfVersion() || !scans.mayBeOpen(path));
+        if (!event.isCertain() || isUnscanned) {
+            skipped.add(change.heldBy(isUnscanned ? HoldReason.UNSCANNED : HoldReason.UNCONFIRMED));
+            return;
+        }
+        if (diskName.filter(undecided::contains).isPresent()
+                && diskName.map(observation::at).isEmpty()) {
+            // A file that is gone cannot be deleted before its own proposal is decided.
+            skipped.add(change.heldBy(HoldReason.UNDECIDED));
+            return;
+        }
+        skipped.add(change);
+        boolean isUnderWay = Stream.concat(now.stream(), before.stream()).anyMatch(undecided::contains);
+        if (!isUnderWay) {
+            finished.computeIfAbsent(directory, _ -> new ArrayList<>()).add(event);
+        }
+    }
+
+    private static PendingChange<Inode> skipped(RelativePath directory, Event event) {
+        return new PendingChange<>(
+                LocalChanges.NO_FILE,
+                ChangeKind.SKIPPED,
+                new PendingChange.Place(event.path(), Optional.of(directory)),
+                new PendingChange.Span(Optional.empty(), event.first(), event.last(), event.sinceNanos(), false),
+                PendingChange.Pace.USUAL,
+                Optional.empty());
+    }
+
+    /// A directory that is missing is found by its record.
+    private Optional<Inode> directory(RelativePath path) {
+        Optional<Inode> known = path.isRoot() ? Optional.of(Inode.ROOT) : directories.get(path);
+        if (known != null) {
+            return known;
+        }
+        Optional<Inode> found = Optional.of(Inode.ROOT);
+        for (Name name : path.names()) {
+            Optional<DiskName> diskName = found.map(above -> new DiskName(above, name));
+            found = diskName.map(observation::at)
+                    .map(Item::inode)
+                    .or(() -> diskName.map(index::at).map(IndexRecord::inode));
+        }
+        directories.put(path, found);
+        return found;
+    }
+
+    Set<Inode> files() {
+        return files.keySet();
+    }
+
+    Optional<Seen> of(Inode file) {
+        return Optional.ofNullable(files.get(file));
+    }
+
+    List<PendingChange<Inode>> skipped() {
+        return skipped;
+    }
+
+    /// Forgets the events from before the first change of their directory that is still pending.
+    ///
+    /// @param pending the changes that were held in the last pass, or have been proposed by it
+    void forgetBefore(List<PendingChange<Inode>> pending) {
+        Map<RelativePath, Completion> firsts = new HashMap<>();
+        pending.forEach(change -> change.ordered()
+                .ifPresent(directory -> firsts.merge(directory, change.span().first(), Completion::min)));
+        finished.forEach((directory, events) -> {
+            Completion first = firsts.getOrDefault(directory, Completion.NEVER);
+            names.remove(
+                    directory,
+                    events.stream()
+                            .filter(event -> event.last().isBefore(first))
+                            .collect(Collectors.toSet()));
+        });
+    }
+}

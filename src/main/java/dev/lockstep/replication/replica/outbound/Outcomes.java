@@ -1,0 +1,133 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.List;
+import java.util.Optional;
+
+/// Writes the outcomes of this node's proposals to the folder index. For the control loop.
+record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
+    /// The outcome of a saved file, if the catalog has its content now: the base of the next edit.
+    Optional<Outcome> committed(ProposalRecord.RecordedChange part) {
+        if (part.kind() != ProposalRecord.Effect.PUT || part.agreed().isEmpty()) {
+            return Optional.empty();
+        }
+        IndexRecord agreed = part.agreed().getFirst();
+        IndexRecord directory = index.record(agreed.diskName().directory());
+        EntryId parent = directory == null ? EntryId.ROOT : directory.id();
+        boolean isReachable = directory != null || agreed.diskName().directory().equals(Inode.ROOT);
+        Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
+                ? view.entry(agreed.id())
+                : isReachable ? view.child(parent, agreed.diskName().name()) : null);
+        // The name may still be that of another file, whose rename was in the same proposal.
+        IndexRecord held = entry == null || !agreed.id().equals(EntryId.ROOT) ? null : index.main(entry.id());
+        return entry != null
+                        && entry.content().equals(agreed.content())
+                        && (held == null || held.inode().equals(agreed.inode()))
+                ? Optional.of(new Outcome.Accepted(entry.id(), entry.revision()))
+                : Optional.empty();
+    }
+
+    void record(ProposalRecord.RecordedChange part, Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Accepted(EntryId entry, Revision revision) -> record(part, entry, revision);
+            case Outcome.Copied(EntryId copy, Revision revision) -> record(part, copy, revision);
+            case Outcome.Overruled _, Outcome.Refused _ -> record(part, EntryId.ROOT, Revision.NONE);
+        }
+    }
+
+    private void put(IndexRecord record) {
+        Item now = observation.item(record.inode());
+        if (now == null || !now.diskName().equals(record.diskName())) {
+            index.putMissing(record);
+        } else {
+            // Reaches the disk together with the end of the proposal.
+            index.putLater(record);
+        }
+        if (now != null) {
+            // A user may have undone the change meanwhile.
+            observation.see(now);
+        }
+    }
+
+    /// Writes the index records that hold once a change is decided.
+    ///
+    /// @param entry the entry that the file has now
+    private void record(ProposalRecord.RecordedChange part, EntryId entry, Revision revision) {
+        if (part.agreed().size() > 1) {
+            // A file may have taken the name of the next one: free all names first.
+            for (IndexRecord agreed : part.agreed()) {
+                // A file that is back under its old name is observed by its record alone.
+                Item now = observation.item(agreed.inode());
+                index.remove(agreed.inode());
+                if (now != null) {
+                    observation.see(now);
+                }
+            }
+        }
+        for (IndexRecord agreed : part.agreed()) {
+            IndexRecord main = part.kind() == ProposalRecord.Effect.PUT ? index.main(entry) : null;
+            boolean isSpare = main != null && !main.inode().equals(agreed.inode());
+            boolean isEntry = part.kind() == ProposalRecord.Effect.ATTRIBUTES
+                    || (part.kind() == ProposalRecord.Effect.MOVE
+                            && catalog.read(view -> view.entry(agreed.id())) != null);
+            // A lock file that was refused has no entry.
+            if (part.kind() == ProposalRecord.Effect.PUT && !entry.equals(EntryId.ROOT)) {
+                put(agreed.being(entry, revision, isSpare));
+                recordDirectories(agreed.diskName(), entry);
+            } else if (isEntry) {
+                put(agreed);
+            } else {
+                observation.removeRecord(agreed.inode());
+            }
+        }
+    }
+
+    /// For a new file whose directories were deleted meanwhile, the catalog has created them again. If a user has
+    /// deleted them here, too, their records get the new entries, so that these are deleted as well.
+    private void recordDirectories(DiskName diskName, EntryId file) {
+        IndexRecord directory = index.record(diskName.directory());
+        if (directory == null || observation.item(directory.inode()) != null) {
+            return;
+        }
+        Entry below = catalog.read(view -> view.entry(file));
+        while (below != null && directory != null && observation.item(directory.inode()) == null) {
+            EntryId parent = below.parent();
+            EntryId before = directory.id();
+            below = catalog.read(view -> view.entry(before) == null ? view.entry(parent) : null);
+            if (below == null || index.main(parent) != null) {
+                return;
+            }
+            index.putMissing(directory.being(parent, below.revision(), false));
+            backlog.changed(directory);
+            directory = index.record(directory.diskName().directory());
+        }
+    }
+
+    static ProposalRecord.RecordedChange part(Step.ProposedChange proposed) {
+        return new ProposalRecord.RecordedChange(kind(proposed.change()), proposed.agreed());
+    }
+
+    static ProposalRecord.Effect kind(Change change) {
+        return switch (change) {
+            case Change.Put _ -> ProposalRecord.Effect.PUT;
+            case Change.Move _ -> ProposalRecord.Effect.MOVE;
+            case Change.SetAttributes _, Change.Finish _, Change.Undone _ -> ProposalRecord.Effect.ATTRIBUTES;
+            case Change.Delete _, Change.Release _ -> ProposalRecord.Effect.DELETE;
+            case Change.Conditional(var _, List<Change> changes) -> kind(changes.getFirst());
+        };
+    }
+}

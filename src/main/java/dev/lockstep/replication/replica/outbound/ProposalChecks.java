@@ -1,0 +1,243 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.materialize.Locations;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.replica.recovery.FirstTurn;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.DeletionGuard;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Finds the obstacles of planned changes that are not about their order: deletions that the [DeletionGuard] halts, new
+/// files before the ignore rules are known, and renames that wait for a log or a directory. Owned by the control loop.
+final class ProposalChecks {
+    /// The longest that a plan waits for the last lines of a rotated log.
+    private static final long ROTATION_NANOS_MAX = 2_000_000_000L;
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Locations locations;
+    private final OpenProposals proposals;
+    private final Scans scans;
+    private final DeletionGuard guard;
+    private final FolderRules rules;
+    private final StepRetries retries;
+    private final FirstTurn first;
+    private final Backlog backlog;
+
+    /// Since when a rotation waits; empty if none does.
+    private OptionalLong rotatedNanos = OptionalLong.empty();
+
+    ProposalChecks(SharedState shared, OpenProposals proposals, StepRetries retries, FirstTurn first) {
+        this.catalog = shared.stores().catalog();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.locations = shared.locations();
+        this.proposals = proposals;
+        this.scans = shared.scans();
+        this.guard = shared.disk().guard();
+        this.rules = shared.disk().rules();
+        this.retries = retries;
+        this.first = first;
+        this.backlog = shared.backlog();
+    }
+
+    /// @param groups changes that belong into one proposal; they share their obstacle
+    Map<Inode, HoldReason> obstacles(List<List<Step.ProposedChange>> groups, long nowNanos) {
+        Map<Inode, HoldReason> obstacles = new HashMap<>();
+        boolean isRotating = isRotationAwaited(groups, nowNanos);
+        boolean mayDelete = groups.stream().anyMatch(Lineup::hasDeletion) && guard.checkForDeletion();
+        boolean areRulesKnown = !groups.isEmpty() && areRulesKnown();
+        Set<Inode> kept = new HashSet<>();
+        Map<Inode, Boolean> mounted = new HashMap<>();
+        for (List<Step.ProposedChange> group : groups) {
+            HoldReason reason = null;
+            if (isRotating) {
+                reason = HoldReason.ROTATION;
+            } else if (isOnHaltedName(group)
+                    || (Lineup.hasDeletion(group) && !(mayDelete && confirmDeleted(group, kept, mounted)))) {
+                reason = HoldReason.HALTED;
+            } else if (isReplacementAwaited(group)) {
+                reason = HoldReason.REPLACEMENT;
+            } else if (lacksRules(group, areRulesKnown)) {
+                reason = HoldReason.IGNORE_RULES;
+            }
+            for (Inode file : reason == null ? List.<Inode>of() : Lineup.files(group)) {
+                obstacles.put(file, reason);
+            }
+            for (Step.ProposedChange change : group) {
+                if (isOutdatedSymlink(change)) {
+                    obstacles.putIfAbsent(change.agreed().getFirst().inode(), HoldReason.UNCONFIRMED);
+                }
+            }
+        }
+        return obstacles;
+    }
+
+    /// Whether a name is on a disk that is not mounted, or is that of a file whose deletion is halted.
+    private boolean isOnHaltedName(List<Step.ProposedChange> group) {
+        for (Step.ProposedChange proposed : group) {
+            for (IndexRecord agreed : proposed.agreed()) {
+                if (locations.obstacle(agreed.diskName()) != null
+                        || (guard.haltReason() != null && guard.isKept(agreed.diskName(), agreed.inode()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// If a symlink was switched again, the files of its observed target may have been deleted before they were read.
+    private boolean isOutdatedSymlink(Step.ProposedChange proposed) {
+        if (!(proposed.change() instanceof Change.Put put && put.content() instanceof Content.Symlink)) {
+            return false;
+        }
+        IndexRecord link = proposed.agreed().getFirst();
+        RelativePath path = locations.path(link.diskName());
+        try {
+            Stamp now = path == null ? null : locations.folder().stat(path);
+            if (path == null || (now != null && now.isSameInode(link.stamp()))) {
+                return false;
+            }
+            scans.now(path);
+            return true;
+        } catch (IOException unreadable) {
+            // The scan reports it.
+            return false;
+        }
+    }
+
+    // --- renames ---
+
+    /// A rotated log is committed with its last lines, which other nodes append under the old name. The whole plan
+    /// waits for them, because the renames of a rotation and the new log belong together.
+    private boolean isRotationAwaited(List<List<Step.ProposedChange>> groups, long nowNanos) {
+        long lacking = groups.stream()
+                .filter(Lineup::hasMove)
+                .flatMap(List::stream)
+                .filter(this::lacksLastLines)
+                .count();
+        rotatedNanos = lacking == 0 ? OptionalLong.empty() : OptionalLong.of(rotatedNanos.orElse(nowNanos));
+        return lacking > 0 && nowNanos - rotatedNanos.getAsLong() < ROTATION_NANOS_MAX;
+    }
+
+    private boolean lacksLastLines(Step.ProposedChange proposed) {
+        for (IndexRecord agreed : proposed.agreed()) {
+            Item item = observation.item(agreed.inode());
+            IndexRecord record = index.record(agreed.inode());
+            if (item != null
+                    && record != null
+                    && !item.hasContentOf(record)
+                    && LocalChanges.isRotated(item, record)
+                    && (!item.isRead() || !proposals.ensureCopied(proposed))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Renames are planned before the end of a scan that has too many changes. A directory still waits for the one that
+    /// may take its name.
+    private boolean isReplacementAwaited(List<Step.ProposedChange> group) {
+        return !observation.isComplete()
+                && Lineup.hasMove(group)
+                && group.stream()
+                        .filter(Lineup::isMove)
+                        .flatMap(move -> move.agreed().stream())
+                        .anyMatch(moved -> moved.content().isDirectory())
+                && scans.isReplacementAwaited();
+    }
+
+    // --- ignored files ---
+
+    /// Whether the folder has the cluster's ignore rules, or older ones that cannot be replaced now.
+    private boolean areRulesKnown() {
+        Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
+        if (agreed == null || !(agreed.content() instanceof Content.File)) {
+            return true;
+        }
+        backlog.hurry(agreed.id());
+        IndexRecord record = index.main(agreed.id());
+        return record != null
+                && (record.revision().equals(agreed.revision())
+                        || observation.item(record.inode()) == null
+                        || retries.refusal(agreed.id()).isPresent());
+    }
+
+    /// The ignore rules may be newer than the scan. While they are not known, new files wait.
+    private boolean lacksRules(List<Step.ProposedChange> group, boolean areRulesKnown) {
+        if (!(group.getFirst().change() instanceof Change.Put top)
+                || top.entry().isPresent()) {
+            return false;
+        }
+        if (rules.isOutdated()) {
+            scans.now(FolderRules.PATH);
+            return true;
+        }
+        if (!first.isCaughtUp() || !(areRulesKnown || top.entryPath().path().equals(FolderRules.PATH))) {
+            return true;
+        }
+        if (!rules.isAny()) {
+            return false;
+        }
+        List<RelativePath> ignored = group.stream()
+                .flatMap(proposed -> proposed.change() instanceof Change.Put put
+                                && rules.isIgnored(
+                                        put.entryPath().path(), put.content().isDirectory())
+                        ? Stream.of(put.entryPath().path())
+                        : Stream.empty())
+                .toList();
+        ignored.forEach(scans::now);
+        return !ignored.isEmpty();
+    }
+
+    // --- deletions ---
+
+    /// Whether all deleted files were on disks that are mounted.
+    ///
+    /// @param kept    gains the directories of the others
+    /// @param mounted the answer for the files of each directory: all were found missing before this plan
+    private boolean confirmDeleted(List<Step.ProposedChange> group, Set<Inode> kept, Map<Inode, Boolean> mounted) {
+        boolean isDeleted = true;
+        for (Step.ProposedChange proposed : group) {
+            for (IndexRecord gone : Lineup.isDeletion(proposed) ? proposed.agreed() : List.<IndexRecord>of()) {
+                if (kept.contains(gone.inode()) || !isOnItsDisk(gone, mounted)) {
+                    isDeleted = false;
+                    kept.add(gone.diskName().directory());
+                }
+            }
+        }
+        return isDeleted;
+    }
+
+    private boolean isOnItsDisk(IndexRecord gone, Map<Inode, Boolean> mounted) {
+        return gone.content().isDirectory()
+                ? guard.isOnItsDisk(gone)
+                : mounted.computeIfAbsent(gone.diskName().directory(), _ -> guard.isOnItsDisk(gone));
+    }
+}

@@ -1,0 +1,317 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.DirectoriesAbove;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.OrderPass;
+import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.OrderVerdict;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.order.UnplannedChanges;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.recovery.FirstTurn;
+import dev.lockstep.replication.scan.CloseOrder;
+import dev.lockstep.replication.scan.ClosedFile;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The only way from a plan to [OpenProposals]. It gathers the facts about every local change, lets [OrderRules]
+/// decide, and proposes those that may be sent. A later plan has the others again. Owned by the control loop.
+///
+/// The rules are asked twice. Before a plan they assume that every change will have a step, and the changes that they
+/// hold even so are left out of the plan. After the plan they know the steps, and their verdict is final.
+public final class ProposalGate implements TurnTaker {
+    /// The scan pauses while so many files that it has just read are waiting.
+    private static final int CROWD = 1024;
+
+    /// While a file is held, so that its copies on the other servers do not expire.
+    private static final long PASS_NANOS_MAX = 5_000_000_000L;
+
+    /// The pause between two passes that no event has caused, as a multiple of their duration.
+    private static final int PAUSE = 10;
+
+    private final SharedState shared;
+    private final Backlog backlog;
+    private final Observation observation;
+    private final CloseOrder order;
+    private final OpenProposals proposals;
+    private final LocalChanges changes;
+    private final ProposalChecks checks;
+    private final OlderDisks older;
+    private final FirstTurn first;
+    private final UnplannedChanges<Inode> unplanned = new UnplannedChanges<>();
+
+    /// From [#select] until [#propose].
+    private @Nullable Selection selection;
+
+    private List<ProposalRound.HeldChange> held = List.of();
+    private OptionalLong nextNanos = OptionalLong.empty();
+    private boolean isCrowded;
+
+    /// The result of the first pass.
+    private static final class Selection {
+        private final LocalChanges.Survey survey;
+
+        /// New files that are taken out of the backlog.
+        private final Set<Inode> resting = new HashSet<>();
+
+        /// See [Reconciler.Scope].
+        private final Set<Inode> held = new HashSet<>();
+
+        /// See [PlannedChanges].
+        private final DirectoriesAbove<Long> deletions = new DirectoriesAbove<>();
+
+        private long tookNanos;
+
+        private Selection(LocalChanges.Survey survey) {
+            this.survey = survey;
+        }
+    }
+
+    public ProposalGate(
+            SharedState shared,
+            CloseOrder order,
+            OpenProposals proposals,
+            StepRetries retries,
+            FirstTurn first,
+            OlderDisks older) {
+        this.shared = shared;
+        this.backlog = shared.backlog();
+        this.observation = shared.observation();
+        this.order = order;
+        this.proposals = proposals;
+        this.changes = new LocalChanges(shared, order, proposals);
+        this.checks = new ProposalChecks(shared, proposals, retries, first);
+        this.older = older;
+        this.first = first;
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        if (restNanos(nowNanos) == 0) {
+            nextNanos = OptionalLong.empty();
+            backlog.planIf(true);
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return nextNanos.isPresent() ? Math.max(0, nextNanos.getAsLong() - nowNanos) : NEVER;
+    }
+
+    public boolean isCrowded() {
+        return isCrowded;
+    }
+
+    /// The changes that the last plan has held, in their order.
+    public Stream<ProposalRound.HeldChange> held() {
+        return held.stream().filter(one -> one.change().kind() != ChangeKind.SKIPPED);
+    }
+
+    // --- before a plan ---
+
+    /// Takes the new files out of the backlog that the next plan can do nothing for.
+    ///
+    /// @return see [Reconciler.Scope#held]
+    public Set<Inode> select() {
+        long nowNanos = shared.times().nowNanos();
+        Selection next = new Selection(changes.survey(nowNanos));
+        OrderPass<Inode> pass = ProposalRound.pass(next.survey.changes(), nowNanos);
+        SequencedMap<RelativePath, Content.File> overdue = new LinkedHashMap<>();
+        int fresh = 0;
+        for (OrderPass.Turn<Inode> turn : pass.turns()) {
+            PendingChange<Inode> change = turn.change();
+            OrderVerdict.Hold hold = pass.decide(turn) instanceof OrderVerdict.Hold one ? one : null;
+            ClosedFile file = next.survey.closed(change.subject()).orElse(null);
+            select(next, change, hold, file);
+            if (hold != null && file != null) {
+                fresh += nowNanos - file.seenNanos() < OrderRules.PATIENCE_NANOS ? 1 : 0;
+                if (change.has(HoldReason.COPYING)
+                        && OrderRules.isOverdue(change, nowNanos)
+                        && file.item().content() instanceof Content.File content) {
+                    overdue.putIfAbsent(change.path().parent(), content);
+                }
+            }
+        }
+        // A file in a quiet directory need not wait for the copies of all files elsewhere.
+        overdue.sequencedValues().reversed().forEach(proposals.copies()::hurry);
+        backlog.rest(next.resting);
+        isCrowded = fresh >= CROWD;
+        next.tookNanos = shared.times().nowNanos() - nowNanos;
+        selection = next;
+        return next.held;
+    }
+
+    private void select(
+            Selection next, PendingChange<Inode> change, OrderVerdict.@Nullable Hold hold, @Nullable ClosedFile file) {
+        if (change.kind() == ChangeKind.DELETION && (hold == null || hold.reason() != HoldReason.EARLIER_CHANGE)) {
+            next.deletions.add(change.path().parent(), change.span().last().sequence());
+        }
+        if (change.kind() == ChangeKind.SKIPPED || change.kind() == ChangeKind.NEW_DIRECTORY) {
+            // The files of a new directory are copied only if it is in the plan.
+            return;
+        }
+        if (hold == null) {
+            if (file == null && change.ordered().isPresent() && !proposals.isFull()) {
+                // Of very many missing files, a plan has only some.
+                backlog.dirty().files().add(change.subject());
+            }
+        } else if (file == null || !keepCopying(file)) {
+            boolean isResting =
+                    file != null && file.isNew() && file.item().isRead() && change.kind() == ChangeKind.NEW_FILE;
+            (isResting ? next.resting : next.held).add(change.subject());
+        }
+    }
+
+    /// The content of a held file is copied ahead of its turn.
+    ///
+    /// @return whether the plan has to begin that copy
+    private boolean keepCopying(ClosedFile file) {
+        Item item = file.item();
+        if (!item.isRead() || !(item.content() instanceof Content.File content) || content.inlineBytes() > 0) {
+            return false;
+        }
+        proposals.copies().keep(content);
+        IndexRecord record = file.isNew() ? null : shared.stores().index().record(item.inode());
+        return proposals.lacksCopy(content)
+                && !proposals.copies().isCopying(content)
+                && (record == null || !item.hasContentOf(record));
+    }
+
+    // --- after a plan ---
+
+    /// @param isFollowed whether another plan follows at once
+    public void propose(Reconciler.Plan plan, boolean isFollowed) {
+        long nowNanos = shared.times().nowNanos();
+        Selection selected = Objects.requireNonNull(selection);
+        selection = null;
+        List<List<Step.ProposedChange>> groups = older.admit(plan.steps().stream()
+                .filter(Step.Propose.class::isInstance)
+                .map(step -> ((Step.Propose) step).changes())
+                .toList());
+        Lineup lineup = new Lineup(groups, shared.stores().index());
+        groups.forEach(group -> Lineup.files(group).forEach(file -> selected.survey.add(file, true)));
+        Map<Inode, HoldReason> obstacles = checks.obstacles(groups, nowNanos);
+        PlannedChanges planned = new PlannedChanges(
+                groups,
+                lineup.files(),
+                obstacles,
+                beginCopies(groups, obstacles.keySet(), selected.survey),
+                plan.isPartial() ? selected.deletions : new DirectoriesAbove<>());
+        ProposalRound round = ProposalRound.decide(
+                planned.addTo(selected.survey.changes(), change -> withoutStep(change, plan, nowNanos)),
+                lineup,
+                unplanned::reason,
+                nowNanos);
+        boolean isFinal = !isFollowed
+                && round.isQuiet()
+                && observation.isComplete()
+                && proposals.files().isEmpty()
+                && first.isCaughtUp();
+        Set<Inode> timed = new HashSet<>();
+        for (List<Step.ProposedChange> group : round.groups()) {
+            FailPoint.PROPOSING_PLANNED.pass();
+            for (Inode inode : Lineup.files(group)) {
+                ClosedFile file = selected.survey.closed(inode).orElse(null);
+                if (file != null && timed.add(inode)) {
+                    shared.times().proposed(inode, file.path(), file.queuedNanos());
+                }
+            }
+            proposals.add(group);
+        }
+        selected.survey.events().forgetBefore(round.pending());
+        followUp(round, selected, isFinal, nowNanos);
+    }
+
+    /// @return the files that wait for their copies
+    private Set<Inode> beginCopies(
+            List<List<Step.ProposedChange>> groups, Set<Inode> refused, LocalChanges.Survey survey) {
+        Set<Inode> uncopied = new HashSet<>();
+        for (List<Step.ProposedChange> group : groups) {
+            for (Step.ProposedChange change : group) {
+                Inode file = change.change() instanceof Change.Put
+                        ? change.agreed().getFirst().inode()
+                        : null;
+                if (file != null
+                        && !refused.contains(file)
+                        && !proposals.ensureCopied(change)
+                        && !survey.goesWithoutContent(file)) {
+                    uncopied.add(file);
+                }
+            }
+        }
+        return uncopied;
+    }
+
+    /// During a large deletion, directories are removed late: nothing waits for an empty one. A rename waits for the
+    /// end of a scan, which may take long, and then it counts as a slow file.
+    private Optional<PendingChange<Inode>> withoutStep(
+            PendingChange<Inode> change, Reconciler.Plan plan, long nowNanos) {
+        if (shared.disk().guard().isHaltedForAge()) {
+            return Optional.of(change.heldBy(HoldReason.HALTED));
+        }
+        boolean isLate = !observation.isComplete() && OrderRules.isOverdue(change, nowNanos);
+        IndexRecord record =
+                isLate || plan.isPartial() ? shared.stores().index().record(change.subject()) : null;
+        if (record != null
+                && plan.isPartial()
+                && change.kind() == ChangeKind.DELETION
+                && record.content().isDirectory()) {
+            return Optional.empty();
+        }
+        PendingChange<Inode> waiting = change.heldBy(unplanned.reason(change.subject()));
+        return Optional.of(record != null && isLate ? waiting.with(PendingChange.Pace.SLOW) : waiting);
+    }
+
+    /// Prepares the next pass.
+    private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
+        held = round.held();
+        Set<Inode> withoutStep = new HashSet<>();
+        boolean isAnyUnconfirmed = false;
+        for (ProposalRound.HeldChange one : held) {
+            Inode file = one.change().subject();
+            HoldReason cause = one.hold().cause().reason();
+            isAnyUnconfirmed |= cause == HoldReason.UNCONFIRMED;
+            boolean wasLeftOut = selected.resting.contains(file) || selected.held.contains(file);
+            if (cause.isOfThePlan()
+                    && !wasLeftOut
+                    && (one.change().has(HoldReason.NOT_PLANNED) || one.change().has(HoldReason.STUCK))) {
+                withoutStep.add(file);
+            }
+            if (cause == HoldReason.NOT_PLANNED
+                    || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
+                // The scan has put off its next version, which the plan or the batch may need.
+                order.hurry(one.change().path());
+            }
+        }
+        backlog.planIf(
+                unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
+        long nowNanos = shared.times().nowNanos();
+        long waitNanos = Math.min(PASS_NANOS_MAX, round.retryAt().orElse(nowNanos + PASS_NANOS_MAX) - nowNanos);
+        nextNanos = held.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(nowNanos + waitNanos + PAUSE * (selected.tookNanos + nowNanos - begunNanos));
+    }
+}

@@ -1,0 +1,103 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.Obstacle;
+import dev.lockstep.replication.order.OrderPass;
+import dev.lockstep.replication.order.OrderVerdict;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.reconcile.Step;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The final verdicts about the changes of one plan, and the proposals that follow from them.
+///
+/// @param groups  to propose, in this order
+/// @param held    in their order
+/// @param pending the changes that were held or are proposed now
+/// @param isQuiet whether nothing is proposed that another change could need
+/// @param retryAt see [OrderPass#retryAt]
+public record ProposalRound(
+        List<List<Step.ProposedChange>> groups,
+        List<HeldChange> held,
+        List<PendingChange<Inode>> pending,
+        boolean isQuiet,
+        OptionalLong retryAt) {
+
+    public record HeldChange(PendingChange<Inode> change, OrderVerdict.Hold hold) {}
+
+    static OrderPass<Inode> pass(List<PendingChange<Inode>> changes, long nowNanos) {
+        return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
+    }
+
+    /// Asks the rules again while they let a change through that cannot be proposed alone: one that needs a held
+    /// change, or a part of a batch. Each repetition holds more changes, so it ends.
+    ///
+    /// @param unplanned the obstacle of a change that needs a held one
+    static ProposalRound decide(
+            List<PendingChange<Inode>> changes, Lineup lineup, Function<Inode, HoldReason> unplanned, long nowNanos) {
+        List<PendingChange<Inode>> facts = new ArrayList<>(changes);
+        while (true) {
+            OrderPass<Inode> pass = pass(facts, nowNanos);
+            List<OrderPass.Turn<Inode>> sent = new ArrayList<>();
+            List<HeldChange> held = new ArrayList<>();
+            Map<Inode, Obstacle> more = decide(pass, sent, held);
+            Lineup.Arranged result = lineup.arrange(sent);
+            sent.stream()
+                    .map(OrderPass.Turn::change)
+                    .filter(change -> result.blocked().contains(change.subject()))
+                    .forEach(change ->
+                            more.put(change.subject(), new Obstacle(change.path(), unplanned.apply(change.subject()))));
+            if (more.isEmpty()) {
+                List<PendingChange<Inode>> proposed = sent.stream()
+                        .map(OrderPass.Turn::change)
+                        .filter(change -> change.kind() != ChangeKind.SKIPPED)
+                        .toList();
+                return new ProposalRound(
+                        result.groups(),
+                        held,
+                        Stream.concat(
+                                        proposed.stream(),
+                                        held.stream()
+                                                .filter(one -> one.hold().reason() != HoldReason.STUCK)
+                                                .map(HeldChange::change))
+                                .toList(),
+                        proposed.stream().allMatch(change -> change.kind() == ChangeKind.OPEN_FILE),
+                        pass.retryAt());
+            }
+            facts.replaceAll(
+                    change -> more.containsKey(change.subject()) ? change.heldBy(more.get(change.subject())) : change);
+        }
+    }
+
+    /// @return the obstacles of the files that wait for one outside their directory, in a batch that has begun
+    private static Map<Inode, Obstacle> decide(
+            OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<HeldChange> held) {
+        Set<OrderPass.Batch> begun = new HashSet<>();
+        Map<Inode, Obstacle> splitting = new HashMap<>();
+        for (OrderPass.Turn<Inode> turn : pass.turns()) {
+            PendingChange<Inode> change = turn.change();
+            if (!(pass.decide(turn) instanceof OrderVerdict.Hold hold)) {
+                sent.add(turn);
+                turn.batch().ifPresent(begun::add);
+                continue;
+            }
+            held.add(new HeldChange(change, hold));
+            boolean isBrief = hold.reason() == HoldReason.EARLIER_FILE || hold.reason() == HoldReason.UNSCANNED;
+            if (isBrief
+                    && change.obstacle().isEmpty()
+                    && turn.batch().filter(begun::contains).isPresent()) {
+                splitting.put(change.subject(), hold.cause());
+            }
+        }
+        return splitting;
+    }
+}

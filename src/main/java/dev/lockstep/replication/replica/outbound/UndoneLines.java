@@ -1,0 +1,150 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.Proposal;
+import dev.lockstep.cluster.catalog.NameHistory;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.UnsentLines;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.core.UndoneLineCodec;
+import dev.lockstep.replication.scan.compare.Background;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proposes a [Change.Undone] for each line of [UnsentLines], one batch at a time. A line leaves that queue once the
+/// catalog has it. Owned by the control loop.
+public final class UndoneLines implements TurnTaker {
+    /// While a member cannot read such changes, or the disk fails.
+    private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /// A batch is one proposal, also if its paths are long.
+    private static final int BATCH_BYTES_MAX = 128 << 10;
+
+    private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
+
+    private final SharedState shared;
+    private final LongSupplier clock;
+    private final UnsentLines unsent;
+    private final OpenProposals proposals;
+    private final Background background;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private boolean isSending;
+    private long dueNanos;
+
+    /// @param changes those of the batch that the catalog lacks
+    private record Loaded(UnsentLines.Batch batch, List<Change.Undone> changes) {}
+
+    public UndoneLines(SharedState shared, OpenProposals proposals, Background background, LongSupplier clock) {
+        this.shared = shared;
+        this.clock = clock;
+        this.unsent = shared.stores().undone().unsent();
+        this.proposals = proposals;
+        this.background = background;
+        this.dueNanos = clock.getAsLong();
+    }
+
+    @Override
+    public void step(long nowNanos) {
+        if (restNanos(nowNanos) == 0) {
+            isSending = true;
+            background.run(this::load, loaded -> loaded.ifPresentOrElse(this::propose, () -> ended(false)));
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        return isSending || unsent.count() == 0 ? NEVER : Math.max(0, dueNanos - nowNanos);
+    }
+
+    /// On a worker.
+    ///
+    /// @return empty if the batch has to wait
+    private Optional<Loaded> load() {
+        try {
+            UnsentLines.Batch batch = unsent.oldest(Proposal.GROUP_MAX, BATCH_BYTES_MAX);
+            List<Change.Undone> changes = batch.lines().stream()
+                    .flatMap(line -> UndoneLineCodec.decode(line).stream())
+                    .distinct()
+                    .toList();
+            return changes.isEmpty() || isReadByAll(changes.getFirst())
+                    ? Optional.of(new Loaded(
+                            batch,
+                            changes.stream()
+                                    .filter(change -> !isRecorded(change))
+                                    .toList()))
+                    : Optional.empty();
+        } catch (IOException failure) {
+            warn(failure);
+            return Optional.empty();
+        }
+    }
+
+    /// Otherwise each attempt would add an empty change to the log.
+    private boolean isReadByAll(Change.Undone change) {
+        return UndoneLineCodec.decode(shared.cluster().encoder().apply(UndoneLineCodec.proposal(change)))
+                .isPresent();
+    }
+
+    /// The last run may have ended between the commit of a line and its removal from the queue.
+    private boolean isRecorded(Change.Undone change) {
+        return shared
+                .stores()
+                .catalog()
+                .read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX))
+                .stream()
+                .filter(line -> line.what() == HistoryRecord.What.UNDONE
+                        && line.by().node().equals(shared.cluster().node()))
+                .flatMap(line -> line.state().stream())
+                .anyMatch(state -> state.content().equals(change.content())
+                        && state.attributes().mtimeNanos()
+                                == change.attributes().mtimeNanos());
+    }
+
+    private void propose(Loaded loaded) {
+        CompletableFuture<Boolean> areDecided = CompletableFuture.completedFuture(true);
+        for (Change.Undone change : loaded.changes()) {
+            CompletableFuture<Optional<Outcome>> decided = new CompletableFuture<>();
+            proposals.request(List.of(), change, new Requested(Optional.empty(), "", decided));
+            areDecided = areDecided.thenCombine(decided, (before, outcome) -> before && isFinal(outcome));
+        }
+        var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
+    }
+
+    /// An overruled change was sent as an empty one, or its outcome is forgotten. A refused one never fits.
+    private static boolean isFinal(Optional<Outcome> outcome) {
+        return outcome.isPresent() && !(outcome.get() instanceof Outcome.Overruled);
+    }
+
+    /// On a worker.
+    private boolean remove(UnsentLines.Batch batch) {
+        try {
+            unsent.sent(batch);
+            return true;
+        } catch (IOException failure) {
+            warn(failure);
+            return false;
+        }
+    }
+
+    private void ended(boolean isSent) {
+        isSending = false;
+        dueNanos = clock.getAsLong() + (isSent ? 0 : RETRY_NANOS);
+    }
+
+    private void warn(IOException cause) {
+        if (!hasWarned.getAndSet(true)) {
+            log.atWarn()
+                    .addKeyValue("cause", cause.getMessage())
+                    .log("undone versions are missing from the history; their copies are kept");
+        }
+    }
+}

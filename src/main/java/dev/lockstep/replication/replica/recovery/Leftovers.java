@@ -1,0 +1,259 @@
+package dev.lockstep.replication.replica.recovery;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.StagedName;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.content.read.FileDigests;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.materialize.DoubtfulFiles;
+import dev.lockstep.replication.materialize.TakenOut;
+import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Cleans up the files that the last run left in the directory of staged files, or at the top of a disk that is
+/// mounted in the folder. Content of a committed revision returns to the content store, content of a user to the
+/// folder. Runs before the folder is scanned.
+public final class Leftovers {
+    private static final Logger log = LoggerFactory.getLogger(Leftovers.class);
+
+    private final FolderRoot root;
+    /// The directory of staged files on the folder's own disk.
+    private final Location beside;
+
+    private final FolderIndex index;
+    private final Observation observation;
+    private final ContentStore contents;
+    private final Owners owners;
+    private final TakenOut takenOut;
+    private final DoubtfulFiles doubtful;
+    private final Scans scans;
+
+    public Leftovers(SharedState shared, TakenOut takenOut, DoubtfulFiles doubtful) {
+        this.root = shared.stores().root();
+        this.beside = shared.stores().staged();
+        this.index = shared.stores().index();
+        this.observation = shared.observation();
+        this.contents = shared.stores().contents();
+        this.owners = shared.disk().owners();
+        this.takenOut = takenOut;
+        this.doubtful = doubtful;
+        this.scans = shared.scans();
+    }
+
+    DoubtfulFiles doubtful() {
+        return doubtful;
+    }
+
+    /// @param loss null if there was none
+    /// @throws IOException if the directory cannot be listed; a file that cannot be read is logged
+    void settle(@Nullable AfterPowerLoss loss) throws IOException {
+        List<DirectoryItem> left = beside.root().list(beside.path());
+        Set<Name> names = left.stream()
+                .filter(DirectoryItem::isNameable)
+                .map(DirectoryItem::name)
+                .collect(Collectors.toSet());
+        index.below(Inode.ASIDE).stream()
+                .filter(record -> !names.contains(record.diskName().name()))
+                .forEach(record -> observation.miss(record.inode()));
+        settle(left, beside, loss);
+    }
+
+    /// Cleans up disks that were mounted in the folder since the last call.
+    void settleDisks(@Nullable AfterPowerLoss loss) {
+        for (RelativePath one = root.disks().takeNew();
+                one != null;
+                one = root.disks().takeNew()) {
+            try {
+                boolean isThere = root.stat(one) != null;
+                settle(isThere ? root.list(one) : List.of(), new Location(root, one, false), loss);
+            } catch (IOException unreadable) {
+                log.atWarn().addKeyValue("cause", unreadable.toString()).log("disk in the folder cannot be read");
+            }
+        }
+    }
+
+    private void settle(List<DirectoryItem> left, Location directory, @Nullable AfterPowerLoss loss) {
+        for (DirectoryItem item : left) {
+            if (!item.isNameable()) {
+                continue;
+            }
+            Location file = directory.child(item.name());
+            try {
+                Stamp stamp = file.root().stat(file.path());
+                StagedName name = StagedName.parse(item.name()).orElse(null);
+                boolean isPart = item.name().toString().startsWith(Staging.PART);
+                boolean isEmpty = stamp != null && stamp.kind() == Kind.FILE && stamp.sizeBytes() == 0;
+                if (isPart || (loss != null && isEmpty)) {
+                    // A part was never in the folder; an empty file has lost its content with the power.
+                    remove(file);
+                } else if (stamp != null && item.name().toString().startsWith(Staging.TREE)) {
+                    returnTree(file, stamp);
+                } else if (name != null && name.placed().equals(StagedName.print(new Content.Directory()))) {
+                    recordDirectory(name, file);
+                } else if (stamp != null && name != null) {
+                    settle(name, file, stamp, loss);
+                } else if (stamp != null && item.name().toString().startsWith("aside-")) {
+                    returnToFolder(item.name(), file, stamp);
+                }
+            } catch (IOException refused) {
+                log.atWarn()
+                        .addKeyValue("file", file.path())
+                        .addKeyValue("cause", refused.toString())
+                        .log("file of the last run cannot be read; left in place");
+            }
+        }
+    }
+
+    /// The next plan removes it again, unless a program has written to it.
+    private void returnTree(Location tree, Stamp stamp) throws IOException {
+        IndexRecord record = index.record(
+                Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
+        RelativePath path = record == null ? null : index.path(record);
+        takenOut.giveBack(tree, path == null ? RelativePath.ROOT.child(Name.of("recovered")) : path);
+    }
+
+    private static void remove(Location file) throws IOException {
+        file.root().unlink(file.path());
+    }
+
+    private void settle(StagedName name, Location file, Stamp stamp, @Nullable AfterPowerLoss loss) throws IOException {
+        // The file was not placed yet, or was displaced: a record that has it in the folder is wrong.
+        DiskName nowhere = new DiskName(Inode.ASIDE, Name.of("nowhere"));
+        Inode inode = Inode.of(stamp, nowhere);
+        IndexRecord promised = index.record(inode);
+        RelativePath path = promised == null ? null : index.path(promised);
+        index.remove(inode);
+        if (path != null) {
+            restoreDisplaced(name.entry());
+            scans.now(path);
+        }
+        Content content = content(file, stamp);
+        String print = StagedName.print(content);
+        boolean isBeside = file.directory().equals(beside);
+        if (print.equals(name.placed())) {
+            if (isBeside && content instanceof Content.File large) {
+                contents.restage(large.digest(), file.path());
+            } else {
+                // On another disk it is only a copy.
+                remove(file);
+            }
+        } else if (print.equals(name.expected())) {
+            if (content instanceof Content.File old) {
+                doubtful.addLeftover(new DoubtfulFiles.Displaced(file, old, name.entry(), pathOf(name.entry())), stamp);
+            } else {
+                remove(file);
+            }
+        } else if (name.use() == StagedName.Use.PLACE && name.expected().equals(StagedName.NOTHING)) {
+            // A free name displaces no file: this is a part of the new content.
+            remove(file);
+        } else {
+            if (name.expected().startsWith("f")) {
+                contents.files().unlinkUnverified(Digest.parse(name.expected().substring(1)), stamp);
+            }
+            if (loss != null
+                    && content instanceof Content.File torn
+                    && loss.revisionIn(file.root(), file.path(), torn, stamp, name.entry())
+                            .isPresent()) {
+                remove(file);
+            } else {
+                takenOut.giveBack(file, pathOf(name.entry()));
+            }
+        }
+    }
+
+    private RelativePath pathOf(EntryId entry) {
+        IndexRecord record = index.main(entry);
+        RelativePath known = record == null ? null : index.path(record);
+        return known == null ? RelativePath.ROOT.child(Name.of("recovered")) : known;
+    }
+
+    /// Records a directory that the last run made just before it ended: see [Staging#announce].
+    private void recordDirectory(StagedName name, Location note) throws IOException {
+        RelativePath path = RelativePath.of(note.root().readlink(note.path()));
+        Inode parent = observation.recordedAt(path.parent());
+        Stamp made = root.statWithLists(path);
+        if (parent != null && made != null && made.kind() == Kind.DIRECTORY && index.main(name.entry()) == null) {
+            DiskName diskName = new DiskName(parent, path.name());
+            Inode inode = Inode.of(made, diskName);
+            if (index.record(inode) == null) {
+                index.put(new IndexRecord(
+                        name.entry(),
+                        inode,
+                        diskName,
+                        new Content.Directory(),
+                        name.revision(),
+                        owners.attributesOf(made, null, null),
+                        false,
+                        Optional.empty(),
+                        made,
+                        true));
+            }
+        }
+        remove(note);
+    }
+
+    /// Makes the record of the file that was to be replaced the main one of its entry again. The index has it by
+    /// inode only, and a user may have renamed the file since.
+    private void restoreDisplaced(EntryId entry) {
+        List<IndexRecord> displaced = new ArrayList<>();
+        if (index.main(entry) == null) {
+            index.forEach(record -> {
+                if (record.id().equals(entry)) {
+                    displaced.add(record);
+                }
+            });
+        }
+        displaced.forEach(index::put);
+    }
+
+    private static Content content(Location file, Stamp stamp) throws IOException {
+        if (stamp.kind() == Kind.SYMLINK) {
+            return new Content.Symlink(file.root().readlink(file.path()));
+        }
+        try (var open = file.root().openRead(file.path())) {
+            return new Content.File(FileDigests.of(open, stamp.sizeBytes()), stamp.sizeBytes());
+        }
+    }
+
+    /// A file or directory that an older build had set aside here until its name was free. Only that build put files
+    /// here, so the path in the record does not matter.
+    private void returnToFolder(Name name, Location file, Stamp stamp) throws IOException {
+        IndexRecord record = index.record(Inode.of(stamp, new DiskName(Inode.ASIDE, name)));
+        if (record == null) {
+            takenOut.giveBack(file, RelativePath.ROOT.child(name));
+            return;
+        }
+        DiskName aside =
+                DiskName.aside(Inode.ROOT, record.id(), one -> index.at(one) == null || one.equals(record.diskName()));
+        index.remove(record.inode());
+        index.put(record.resumed(aside, record.attributes())
+                .at(aside)
+                .on(record.inode().movedTo(aside)));
+        Renames.toFree(file, new Location(root, RelativePath.ROOT.child(aside.name()), true));
+    }
+}

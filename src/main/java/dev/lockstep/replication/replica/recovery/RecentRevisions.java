@@ -1,0 +1,47 @@
+package dev.lockstep.replication.replica.recovery;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.FirstInOrder;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The revisions that were committed or superseded since the last sync point. They identify the files whose records a
+/// power loss has taken.
+///
+/// @param byMtime by modification time in nanoseconds
+/// @param byOldPath the entries that were moved
+record RecentRevisions(Map<Long, HistoryRecord> byMtime, Map<RelativePath, EntryId> byOldPath) {
+    /// Only the first revisions after the last sync point can have reached the folder before the loss. The node may
+    /// have received any number of later ones since it started again.
+    static final int COUNT_MAX = 20_000;
+
+    /// Walks the whole catalog.
+    static RecentRevisions since(Catalog catalog, long syncedIndex) {
+        RecentRevisions found = new RecentRevisions(new HashMap<>(), new HashMap<>());
+        return catalog.walk(view -> {
+            view.supersededSince(syncedIndex, COUNT_MAX).forEach(revision -> found.add(revision, syncedIndex));
+            FirstInOrder<Entry> changed = new FirstInOrder<>(Comparator.comparing(Entry::changed), COUNT_MAX);
+            view.forEachEntry(entry -> {
+                if (entry.content() instanceof Content.File && entry.changed().logIndex() > syncedIndex) {
+                    changed.add(entry);
+                }
+            });
+            changed.toList()
+                    .forEach(entry -> view.latest(entry).ifPresent(revision -> found.add(revision, syncedIndex)));
+            return found;
+        });
+    }
+
+    private void add(HistoryRecord revision, long syncedIndex) {
+        revision.state().ifPresent(state -> byMtime.put(state.attributes().mtimeNanos(), revision));
+        if (revision.what() == HistoryRecord.What.MOVED && revision.revision().logIndex() > syncedIndex) {
+            revision.path().ifPresent(old -> byOldPath.putIfAbsent(old, revision.entry()));
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package dev.lockstep.replication.replica.recovery;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.folder.Durability;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderStores;
+import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.scan.compare.Background;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checkpoints of the folder, called sync points: log indexes up to which this node no longer needs the log. Every
+/// content that came with a commit up to there is in the folder, staged or in the history, and one sync of the file
+/// systems has made them, the folder index and the catalog durable. The log is truncated only up to a sync point.
+/// Each one also writes the [FolderAge] and the [WaitingChanges]. Owned by the control loop; a worker writes and syncs.
+public final class SyncPoints implements TurnTaker {
+    /// Interval of sync points while anything depends on the log.
+    private static final long EVERY_NANOS = 5_000_000_000L;
+    /// Their interval while new local changes cannot be committed: only this disk has them.
+    private static final long STALLED_NANOS = 1_000_000_000L;
+    private static final Logger log = LoggerFactory.getLogger(SyncPoints.class);
+
+    private final FolderRoot folder;
+    private final Durability durability;
+    private final FolderIndex index;
+    private final ContentStore contents;
+    private final Notes notes;
+    private final Backlog backlog;
+    private final BooleanSupplier isRecovered;
+    private final Background background;
+
+    private final LongSupplier clock;
+    private final List<Request> requests = new ArrayList<>();
+    private final Set<Digest> released = new LinkedHashSet<>();
+    private Consumer<SyncPoint> onSynced = _ -> {};
+    private BooleanSupplier isStalled = () -> false;
+    private long syncedIndex;
+    private long syncedWrites;
+    private long lastNanos;
+    private boolean isSyncing;
+    /// Why the last sync failed; null if it did not.
+    private volatile @Nullable String failure;
+
+    /// The notes that a sync point writes beside contents.
+    public static final class Notes {
+        private final FolderAge age;
+        private final WaitingChanges waiting;
+        /// The folder had all commits up to here when the last successful sync began.
+        private long placedIndex;
+
+        public Notes(FolderAge age, WaitingChanges waiting) {
+            this.age = age;
+            this.waiting = waiting;
+        }
+    }
+
+    private record Request(long logIndex, CompletableFuture<Void> done) {}
+
+    /// A sync point under way.
+    ///
+    /// @param writes   of the folder index that it includes
+    /// @param toStage  contents of entries that are still to be placed
+    /// @param others   contents that may have been superseded before they were placed
+    /// @param released private copies that the folder replaces
+    private record Point(
+            long logIndex, long writes, Map<Digest, Bytes> toStage, Map<Digest, Bytes> others, Set<Digest> released) {}
+
+    public SyncPoints(
+            FolderStores stores,
+            Notes notes,
+            Backlog backlog,
+            BooleanSupplier isRecovered,
+            Background background,
+            LongSupplier clock) {
+        this.folder = stores.root();
+        this.durability = stores.durability();
+        this.index = stores.index();
+        this.contents = stores.contents();
+        this.notes = notes;
+        this.clock = clock;
+        this.backlog = backlog;
+        this.isRecovered = isRecovered;
+        this.background = background;
+        this.lastNanos = clock.getAsLong();
+    }
+
+    /// @param last    the log index of the last sync point of earlier runs
+    /// @param onPoint receives each new one, on a worker
+    public void continueFrom(long last, Consumer<SyncPoint> onPoint) {
+        syncedIndex = last;
+        onSynced = onPoint;
+    }
+
+    /// Why the last sync failed, if it did: after a power loss, revisions that were superseded since may be the only
+    /// ones left.
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /// @param stalled whether local changes wait because the cluster does not take them
+    public void hurryWhile(BooleanSupplier stalled) {
+        isStalled = stalled;
+    }
+
+    /// The proposal of a large file is decided. Its private copy is kept until the folder is durable.
+    public void release(Digest digest) {
+        released.add(digest);
+    }
+
+    public CompletableFuture<Void> request(long logIndex) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        background.loop().execute(() -> requests.add(new Request(logIndex, done)));
+        return done;
+    }
+
+    /// A sync point that nobody requested ends where the folder is, so that contents about to be placed need not be
+    /// staged.
+    @Override
+    public void step(long nowNanos) {
+        long handledIndex = backlog.handledIndex();
+        boolean isAsked = requests.stream().anyMatch(request -> request.logIndex() <= handledIndex);
+        if (!mayBegin() || !(isAsked || restNanos(nowNanos) == 0)) {
+            return;
+        }
+        boolean areNotesNew = notes.waiting.write();
+        if (areNotesNew || isAsked || isDirty()) {
+            long placed = isAsked ? 0 : backlog.placedIndex();
+            begin(placed > syncedIndex ? placed : handledIndex, placed > syncedIndex);
+        } else {
+            lastNanos = clock.getAsLong();
+        }
+    }
+
+    @Override
+    public long restNanos(long nowNanos) {
+        boolean mayWait = notes.waiting.mayHaveChanged();
+        if (!mayBegin() || !(mayWait || isDirty())) {
+            return NEVER;
+        }
+        long everyNanos = mayWait && failure == null && isStalled.getAsBoolean() ? STALLED_NANOS : EVERY_NANOS;
+        return Math.max(0, lastNanos + everyNanos - clock.getAsLong());
+    }
+
+    /// While changes are stalled, there may be more of them than the scan has read.
+    private boolean isDirty() {
+        return backlog.handledIndex() > syncedIndex || index.writes() > syncedWrites || isStalled.getAsBoolean();
+    }
+
+    /// Makes all writes durable. Call this after the control loop has ended.
+    public void end() throws IOException {
+        Map<Long, Long> generations = writeAge();
+        durability.sync();
+        index.notes().setGenerations(generations);
+        notes.age.synced(generations, Math.max(notes.placedIndex, backlog.placedIndex()));
+    }
+
+    private Map<Long, Long> writeAge() {
+        return backlog.isComplete() && index.writes() > syncedWrites
+                ? notes.age.write(backlog.handledIndex(), notes.placedIndex)
+                : Map.of();
+    }
+
+    private boolean mayBegin() {
+        return !isSyncing && isRecovered.getAsBoolean() && backlog.isComplete();
+    }
+
+    private void begin(long logIndex, boolean isAllPlaced) {
+        isSyncing = true;
+        Map<Digest, Bytes> others = contents.inline().between(syncedIndex, logIndex);
+        Map<Digest, Bytes> toStage = new LinkedHashMap<>();
+        Set<Digest> carried = isAllPlaced || others.isEmpty()
+                ? Set.of()
+                : contents.inline().between(-1, Long.MAX_VALUE).keySet();
+        for (Digest digest : backlog.awaited(carried)) {
+            Bytes bytes = contents.inline().get(digest);
+            if (bytes != null && contents.inline().placedIn(digest) == null) {
+                toStage.put(digest, bytes);
+                others.remove(digest);
+            }
+        }
+        released.addAll(contents.takeCopied());
+        Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, Set.copyOf(released));
+        released.clear();
+        long placedIndex = backlog.placedIndex();
+        Map<Long, Long> generations = writeAge();
+        background.run(() -> tryToSync(point, generations), refusal -> {
+            if (refusal.isEmpty()) {
+                notes.placedIndex = Math.max(notes.placedIndex, placedIndex);
+                notes.age.synced(generations, notes.placedIndex);
+                notes.waiting.synced();
+            }
+            ended(point, refusal);
+        });
+    }
+
+    private Optional<IOException> tryToSync(Point point, Map<Long, Long> generations) {
+        try {
+            write(point);
+            FailPoint.SYNC_WRITTEN.reach();
+            long beganNanos = clock.getAsLong();
+            durability.sync();
+            FailPoint.SYNC_DONE.reach();
+            index.notes().setGenerations(generations);
+            onSynced.accept(new SyncPoint(point.logIndex(), Duration.ofNanos(clock.getAsLong() - beganNanos)));
+            return Optional.empty();
+        } catch (IOException refused) {
+            return Optional.of(refused);
+        }
+    }
+
+    private void write(Point point) throws IOException {
+        for (Map.Entry<Digest, Bytes> one : point.toStage().entrySet()) {
+            contents.stage(one.getKey(), one.getValue());
+        }
+        try (var _ = folder.stay()) {
+            for (Map.Entry<Digest, Bytes> one : point.others().entrySet()) {
+                if (!contents.stands(one.getKey())) {
+                    contents.keepHistory(one.getKey(), one.getValue());
+                }
+            }
+        }
+    }
+
+    private void ended(Point point, Optional<IOException> refusal) {
+        isSyncing = false;
+        failure = refusal.map(Throwable::getMessage).orElse(null);
+        lastNanos = clock.getAsLong();
+        if (refusal.isEmpty()) {
+            syncedIndex = point.logIndex();
+            dropPlaced(point);
+            contents.inline().forgetUpTo(point.logIndex());
+            settleReleased(point);
+            syncedWrites = point.writes();
+            FailPoint.SYNC_RECORDED.pass();
+            folder.disks().tidy(folder);
+        } else {
+            released.addAll(point.released());
+            log.atWarn().addKeyValue("cause", refusal.get().toString()).log("sync failed; log truncation postponed");
+        }
+        requests.removeIf(request -> {
+            if (request.logIndex() > point.logIndex()) {
+                return false;
+            }
+            boolean _ = refusal.isEmpty()
+                    ? request.done().complete(null)
+                    : request.done().completeExceptionally(refusal.get());
+            return true;
+        });
+    }
+
+    private void dropPlaced(Point point) {
+        Set<Digest> waiting = backlog.awaited(point.toStage().keySet());
+        for (Digest digest : point.toStage().keySet()) {
+            // An entry counts as waiting until the plan after the one that placed it.
+            try {
+                if (contents.inline().placedIn(digest) != null
+                        || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
+                    contents.dropStaged(digest);
+                }
+            } catch (IOException leftBehind) {
+                log.atDebug().addKeyValue("cause", leftBehind.toString()).log("staged content not deleted");
+            }
+        }
+    }
+
+    private void settleReleased(Point point) {
+        Set<Digest> waiting = backlog.awaited(point.released());
+        for (Digest digest : point.released()) {
+            try {
+                if (!waiting.contains(digest)) {
+                    contents.settle(digest);
+                }
+            } catch (IOException stays) {
+                // It stays staged, where it is found, too.
+                log.atDebug().addKeyValue("cause", stays.toString()).log("private copy not deleted");
+            }
+        }
+    }
+}

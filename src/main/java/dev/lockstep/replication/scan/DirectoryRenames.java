@@ -1,0 +1,127 @@
+package dev.lockstep.replication.scan;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.scan.compare.LargeReads;
+import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
+import dev.lockstep.replication.watch.RecentPaths;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// Follows the rename of a replicated directory without a walk through it. The index knows files by their directory's
+/// inode, so nothing below has changed. Only comparisons that the rename may have overtaken are repeated: see
+/// [RecentPaths]. Owned by the control loop.
+final class DirectoryRenames {
+    private static final long DRAIN_EVERY_NANOS = 250_000_000;
+
+    private final ObservedFolder folder;
+    private final CloseOrder order;
+    private final LargeReads largeReads;
+    private final LongSupplier clock;
+    private final RecentPaths recent = new RecentPaths();
+    /// All events from before this time are handled.
+    private long handledNanos;
+
+    private long requestedNanos;
+    /// The number of the drain that was requested then; 0 once it has ended.
+    private long drain;
+
+    DirectoryRenames(ObservedFolder folder, CloseOrder order, LargeReads largeReads, LongSupplier clock) {
+        this.folder = folder;
+        this.order = order;
+        this.largeReads = largeReads;
+        this.clock = clock;
+        this.handledNanos = clock.getAsLong();
+        this.requestedNanos = handledNanos;
+    }
+
+    /// Call this for each path that is compared.
+    void compared(RelativePath path) {
+        recent.add(new RecentPaths.Look(path.parent(), false), clock.getAsLong());
+    }
+
+    /// Call this when a visit begins, and when its listing has ended.
+    void visited(Walk.Visit visit) {
+        if (visit.levels() > 0) {
+            recent.add(new RecentPaths.Look(visit.path(), visit.levels() == Walk.ALL_LEVELS), clock.getAsLong());
+        }
+    }
+
+    /// Finds out which of the recent comparisons no rename has overtaken.
+    void step() {
+        if (restNanos() == 0) {
+            requestedNanos = clock.getAsLong();
+            drain = order.drains().next();
+        }
+        if (drain > order.drains().lastTaken()) {
+            order.drains().request();
+        }
+        if (drain > 0 && drain <= order.drains().lastTaken()) {
+            handledNanos = requestedNanos;
+            drain = 0;
+        }
+        recent.forgetBefore(handledNanos, clock.getAsLong());
+    }
+
+    /// Nanoseconds until the next drain, [Long#MAX_VALUE] if none is needed.
+    long restNanos() {
+        return drain == 0 && recent.isAnySince(handledNanos)
+                ? Math.max(0, requestedNanos + DRAIN_EVERY_NANOS - clock.getAsLong())
+                : Long.MAX_VALUE;
+    }
+
+    /// The directories to list after a rename; empty if everything below the new name has to be compared.
+    Optional<List<RecentPaths.Look>> toRepeat(RelativePath from, RelativePath to) {
+        int pending = order.dirty().size()
+                + order.queue().size()
+                + order.walk().size()
+                + largeReads.paths().size();
+        if (pending > RecentPaths.PATHS_MAX
+                || !isKnownDirectory(from, to)
+                || folder.root().disks().isAnyBelow(from)
+                || folder.rules().dependOn(from, to)
+                || order.walk().oldestSequence(from, true) != Long.MAX_VALUE) {
+            return Optional.empty();
+        }
+        Stream.of(
+                        order.dirty().some(pending).stream(),
+                        order.queue().all().stream().map(ScanQueue.Queued::path),
+                        largeReads.paths().stream())
+                .flatMap(paths -> paths)
+                .filter(path -> !path.isRoot() && path.startsWith(from))
+                .forEach(this::compared);
+        recent.forgetBefore(handledNanos, clock.getAsLong());
+        return recent.afterRename(from, to);
+    }
+
+    /// Whether the directory under the new name is observed under the old one, or was renamed by this node. One that
+    /// was found missing in between may have lost the observations of its files.
+    private boolean isKnownDirectory(RelativePath from, RelativePath to) {
+        Observation observation = folder.observation();
+        Inode renamed = observation.recordedAt(from);
+        Inode placed = observation.recordedAt(to);
+        if (!(renamed != null && observation.isRecordedDirectory(renamed))
+                && !(placed != null && observation.isRecordedDirectory(placed))) {
+            return false;
+        }
+        try {
+            Stamp stamp = folder.root().stat(to);
+            Item item = stamp == null || stamp.kind() != Kind.DIRECTORY
+                    ? null
+                    : observation.item(Inode.of(stamp, new DiskName(Inode.ROOT, to.name())));
+            return item != null
+                    && !observation.isDiffering(item.inode())
+                    && (item.inode().equals(renamed) || item.inode().equals(placed));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.lockstep.replication.scan;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.scan.DirtyPaths.Use;
+import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
+import dev.lockstep.replication.scan.compare.LargeReads;
+import dev.lockstep.replication.scan.compare.ScanResult;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
+import org.jspecify.annotations.Nullable;
+
+/// Decides after a comparison whether the path is compared again, and whether it is listed as a problem.
+final class FollowUps {
+    private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
+    private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;
+
+    private final FolderRoot root;
+    private final DirtyPaths dirty;
+    private final GrowingFiles growing;
+    private final MissingFiles missing;
+    private final Listings listings;
+    private final ChangingFiles changing;
+
+    FollowUps(ObservedFolder folder, DirtyPaths dirty, GrowingFiles growing, MissingFiles missing, Listings listings) {
+        this.root = folder.root();
+        this.changing = new ChangingFiles(folder);
+        this.dirty = dirty;
+        this.growing = growing;
+        this.missing = missing;
+        this.listings = listings;
+    }
+
+    ChangingFiles changing() {
+        return changing;
+    }
+
+    /// @param large the read that preceded the comparison, if the file is large
+    void take(Walk.Visit visit, ScanResult result, LargeReads.@Nullable Finished large, long nowNanos) {
+        RelativePath path = visit.path();
+        long sequence = visit.sequence();
+        Cause cause = visit.cause();
+        switch (result) {
+            case ScanResult.Grown(Inode inode, boolean isBehind) -> {
+                listings.unreadable().clear(path);
+                growing.onRead(path, inode, large == null ? 0 : large.tookNanos(), nowNanos);
+                if (isBehind) {
+                    dirty.later(
+                            path,
+                            large == null ? sequence : large.nextSequence(),
+                            nowNanos,
+                            UNSETTLED_RETRY_NANOS,
+                            Use.CLOSED);
+                }
+            }
+            case ScanResult.Compared() -> {
+                listings.unsupported().clear(path);
+                listings.unreadable().clear(path);
+            }
+            case ScanResult.Gone(Inode inode) -> {
+                if (cause == Cause.SCAN && !dirty.contains(path)) {
+                    missing.missed(inode);
+                }
+            }
+            case ScanResult.Unsettled() -> {
+                switch (cause) {
+                    case EVENT, MOVED, WRITTEN ->
+                        dirty.later(path, sequence, nowNanos, UNSETTLED_RETRY_NANOS, Use.CLOSED);
+                    // Further writes have their own events.
+                    case LISTED -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_NANOS, Use.NONE);
+                    case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
+                }
+            }
+            case ScanResult.Large _ -> throw new IllegalArgumentException("not read yet: " + path);
+            case ScanResult.Unsupported(String reason) -> listings.unsupported().put(path, reason);
+            case ScanResult.Unreadable(String _) when root.disks().reason(path) != null -> {
+                // The disk is away. When it is back, the whole folder is scanned.
+            }
+            case ScanResult.Unreadable(String reason) -> {
+                listings.unreadable().put(path, reason);
+                // With very many of them, the next scan of the folder tries again.
+                if (dirty.size() < DirtyPaths.PATHS_MAX / 2) {
+                    dirty.later(path, sequence, nowNanos, UNREADABLE_RETRY_NANOS, Use.NONE);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.lockstep.replication.scan;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.scan.compare.SmallContents;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a file is read again that programs or this node append to. Only a read of the whole file proves that
+/// its old bytes are unchanged, so these reads may take a tenth of the time. Owned by the control loop.
+final class GrowingFiles {
+    private static final int REST = 9;
+    private static final long REST_NANOS_MAX = 60_000_000_000L;
+    private static final int READ_NANOS_PER_BYTE = 2;
+    /// A new read replaces the last one, which could then never be proposed. So it waits for that, at most so long.
+    private static final long DECISION_NANOS_MAX = 5_000_000_000L;
+    private static final long POLL_NANOS = 50_000_000;
+    /// Others are read at once.
+    private static final int FILES_MAX = 4096;
+
+    private final FolderRoot root;
+    private final Observation observation;
+    private final SequencedMap<RelativePath, Rest> resting = new LinkedHashMap<>();
+
+    /// @param isAppended whether this node has appended to the file, and has yet to verify it
+    private record Rest(Inode inode, long untilNanos, boolean isAppended) {}
+
+    GrowingFiles(FolderRoot root, Observation observation) {
+        this.root = root;
+        this.observation = observation;
+    }
+
+    void onRead(RelativePath path, Inode inode, long tookNanos, long nowNanos) {
+        put(path, new Rest(inode, nowNanos + Math.min(REST * tookNanos, REST_NANOS_MAX), false));
+    }
+
+    /// Further appends do not prolong the rest.
+    void onAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
+        Rest rest = resting.get(path);
+        if (rest == null || !rest.isAppended()) {
+            put(
+                    path,
+                    new Rest(inode, nowNanos + Math.min(REST * sizeBytes * READ_NANOS_PER_BYTE, REST_NANOS_MAX), true));
+        }
+    }
+
+    private void put(RelativePath path, Rest rest) {
+        resting.putLast(path, rest);
+        if (resting.size() > FILES_MAX) {
+            resting.pollFirstEntry();
+        }
+    }
+
+    /// @param isAwaited whether a barrier waits for the file
+    /// @return nanoseconds for which the path is not to be compared; 0 also if the file has not merely grown
+    long restNanos(RelativePath path, boolean isAwaited, long nowNanos) {
+        Rest rest = resting.get(path);
+        if (rest == null) {
+            return 0;
+        }
+        long leftNanos = rest.untilNanos() - nowNanos;
+        if (rest.isAppended()) {
+            if (!isAwaited && leftNanos > 0 && isAsObserved(path, observation.item(rest.inode()))) {
+                return leftNanos;
+            }
+            resting.remove(path);
+            return 0;
+        }
+        boolean isUndecided = observation.isDiffering(rest.inode()) && leftNanos > -DECISION_NANOS_MAX;
+        long restNanos = Math.max(isAwaited ? 0 : leftNanos, isUndecided ? POLL_NANOS : 0);
+        return restNanos > 0 && isLonger(path, observation.item(rest.inode())) ? restNanos : 0;
+    }
+
+    private boolean isAsObserved(RelativePath path, @Nullable Item known) {
+        try {
+            Stamp now = root.stat(path);
+            return known != null && now != null && now.isUnchangedSince(known.stamp());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private boolean isLonger(RelativePath path, @Nullable Item known) {
+        try {
+            Stamp now = root.stat(path);
+            return known != null
+                    && known.isRead()
+                    && known.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX
+                    && now != null
+                    && now.isLongerThan(known.stamp())
+                    && known.inode().equals(observation.recordedAt(path))
+                    && known.diskName().name().equals(path.name());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

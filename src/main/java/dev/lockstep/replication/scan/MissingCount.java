@@ -1,0 +1,140 @@
+package dev.lockstep.replication.scan;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the entries that a scan has found missing without an explanation, with everything that was below them. A
+/// whole folder can be missing, so the count takes several steps. Owned by the control loop.
+
+final class MissingCount {
+    private final FolderRoot root;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final SpillingSet<Inode> missed;
+    private final SpillingSet<Inode> explained;
+    private final Cursor<Inode> toCount;
+    /// The directories whose children are being visited, the innermost first.
+    private final Deque<Level> open = new ArrayDeque<>();
+    /// Null once all missing files are examined, or if `missed` is complete from the start.
+    private @Nullable Cursor<Inode> toExamine;
+    /// The missing file that is being examined.
+    private @Nullable Inode examined;
+
+    private long count;
+    private boolean isDone;
+
+    /// @param path null while the children are counted
+    private record Level(
+            Cursor<IndexRecord> children, @Nullable RelativePath path) {}
+
+    /// @param missed       the files to count; loses those that are back
+    /// @param explained    the files that need no examination; gains the examined ones
+    /// @param wasUnwatched whether all missing files have to be examined, because their events may be lost
+    MissingCount(ObservedFolder folder, SpillingSet<Inode> missed, SpillingSet<Inode> explained, boolean wasUnwatched) {
+        this.root = folder.root();
+        this.index = folder.index();
+        this.observation = folder.observation();
+        this.missed = missed;
+        this.explained = explained;
+        this.toCount = missed.cursor();
+        this.toExamine = wasUnwatched ? observation.missing() : null;
+    }
+
+    /// @return the count once it is complete
+    OptionalLong step() {
+        for (int i = 0; i < observation.bounds().filesMax() / 2 && !isDone; i++) {
+            if (!open.isEmpty()) {
+                visitChild(open.getFirst());
+            } else if (toExamine != null) {
+                examineNext(toExamine);
+            } else if (toCount.hasNext()) {
+                countNext(toCount.next());
+            } else {
+                isDone = true;
+            }
+        }
+        return isDone ? OptionalLong.of(count) : OptionalLong.empty();
+    }
+
+    private void visitChild(Level level) {
+        if (!level.children().hasNext()) {
+            open.removeFirst();
+            return;
+        }
+        IndexRecord child = level.children().next();
+        if (level.path() == null && !observation.isDiffering(child.inode())) {
+            count(child);
+        } else if (level.path() != null && observation.isLost(child.inode())) {
+            examine(child, level.path().child(child.diskName().name()));
+        }
+    }
+
+    private void examineNext(Cursor<Inode> missing) {
+        if (examined != null) {
+            explained.add(examined);
+            examined = null;
+        }
+        if (!missing.hasNext()) {
+            toExamine = null;
+            return;
+        }
+        Inode file = missing.next();
+        if (!explained.contains(file)) {
+            examined = file;
+            IndexRecord record = index.record(file);
+            RelativePath path = record == null ? null : observation.path(record.diskName());
+            if (record == null || path == null) {
+                missed.add(file);
+            } else {
+                examine(record, path);
+            }
+        }
+    }
+
+    /// A file counts if its name is free. If another file has taken the name of a directory, the same holds for the
+    /// files that were in it: it may have been replaced by an empty one. This reads the disk, because new files may
+    /// not be observed yet.
+    private void examine(IndexRecord record, RelativePath path) {
+        if (!exists(path)) {
+            missed.add(record.inode());
+        } else if (record.content().isDirectory()) {
+            open.addFirst(new Level(index.children(record.inode()), path));
+        }
+    }
+
+    private void countNext(Inode file) {
+        IndexRecord record = observation.isLost(file) ? index.record(file) : null;
+        if (record == null) {
+            missed.remove(file);
+        } else {
+            count(record);
+        }
+    }
+
+    private void count(IndexRecord record) {
+        count++;
+        if (record.content().isDirectory()) {
+            open.addFirst(new Level(index.children(record.inode()), null));
+        }
+    }
+
+    private boolean exists(RelativePath path) {
+        try {
+            return root.stat(path) != null;
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.lockstep.replication.scan;
+
+import dev.lockstep.replication.order.OrderRules;
+import java.util.OptionalLong;
+
+/// Follows how long the scan has been busy, and why. Owned by the control loop.
+final class ScanProgress {
+    /// Until then a scan is likely to find more of the files that were saved while the folder was not watched.
+    private OptionalLong findingUntilNanos = OptionalLong.empty();
+
+    private OptionalLong walkingSinceNanos = OptionalLong.empty();
+    private OptionalLong busySinceNanos = OptionalLong.empty();
+
+    /// The scan of a folder that was not watched for a time has begun, or has found a file.
+    void expectFiles(long nowNanos) {
+        findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.PATIENCE_NANOS);
+    }
+
+    /// @param files the number of those that wait to be read or proposed
+    UnscannedFiles.Progress update(Walk walk, int files, long nowNanos) {
+        boolean isWalking = walk.isUnderWay();
+        findingUntilNanos = isWalking ? findingUntilNanos : OptionalLong.empty();
+        walkingSinceNanos = since(walkingSinceNanos, isWalking && walk.isAfterEvent(), nowNanos);
+        boolean isWalkLong = hasLasted(walkingSinceNanos, nowNanos);
+        busySinceNanos = since(busySinceNanos, files >= UnscannedFiles.BULK_FILES_MIN, nowNanos);
+        return new UnscannedFiles.Progress(
+                findingUntilNanos.isPresent(),
+                findingUntilNanos.isPresent() && findingUntilNanos.getAsLong() - nowNanos > 0,
+                isWalkLong,
+                isWalkLong || hasLasted(busySinceNanos, nowNanos));
+    }
+
+    private static OptionalLong since(OptionalLong before, boolean isSo, long nowNanos) {
+        return isSo ? OptionalLong.of(before.orElse(nowNanos)) : OptionalLong.empty();
+    }
+
+    private static boolean hasLasted(OptionalLong sinceNanos, long nowNanos) {
+        return sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() >= OrderRules.PATIENCE_NANOS;
+    }
+}

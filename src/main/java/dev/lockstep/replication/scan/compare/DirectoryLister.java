@@ -1,0 +1,241 @@
+package dev.lockstep.replication.scan.compare;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.ignore.IgnoredPaths;
+import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the names in a directory that may differ from their records.
+public record DirectoryLister(
+        FolderRoot root,
+        FolderIndex index,
+        Observation observation,
+        Owners owners,
+        IgnoredPaths rules,
+        StampProof proof) {
+    /// The names in a directory that have to be compared.
+    ///
+    /// @param unnameable one of the names that cannot be replicated
+    public record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
+
+    /// A directory is too large to be listed in the control loop.
+    public static final class TooLarge extends RuntimeException {
+        private TooLarge() {
+            super(null, null, false, false);
+        }
+    }
+
+    /// Lists a directory, without files whose stamps prove that they match their records. Files that were missing in
+    /// earlier comparisons are compared again. Any thread.
+    ///
+    /// @param isInLoop whether to give up with [TooLarge] instead of taking long
+    /// @throws IOException if the directory cannot be listed: its files must not be treated as missing
+    public ListedNames list(RelativePath path, Inode directory, boolean isInLoop) throws IOException {
+        OneListing listing = new OneListing(this, path, directory, isInLoop);
+        try {
+            return listing.read();
+        } catch (IOException | TooLarge failed) {
+            listing.names.clear();
+            throw failed;
+        }
+    }
+
+    /// One listing. The records of a small directory are read at once, those of a large one name by name.
+    private static final class OneListing {
+        private final DirectoryLister lister;
+        private final RelativePath path;
+        private final Inode directory;
+        private final boolean isInLoop;
+        private final int smallMax;
+        private final PendingNames names;
+        /// The records of a small directory whose names were not found yet.
+        private final Map<Name, IndexRecord> unseen = new HashMap<>();
+
+        private boolean isLarge;
+        /// For a large directory, the sum of the hashes of those names. It is 0 if there are none.
+        private long unseenSum;
+
+        private long items;
+        private Optional<Bytes> unnameable = Optional.empty();
+
+        private OneListing(DirectoryLister lister, RelativePath path, Inode directory, boolean isInLoop) {
+            this.lister = lister;
+            this.path = path;
+            this.directory = directory;
+            this.isInLoop = isInLoop;
+            this.smallMax = lister.observation.bounds().filesMax() / 2;
+            this.names = new PendingNames(lister.observation.bounds());
+        }
+
+        private ListedNames read() throws IOException {
+            readRecords();
+            try {
+                lister.root.look(path, this::take);
+            } catch (FolderException refused) {
+                // The directory may be gone, with everything in it.
+                if (!isGone(refused)) {
+                    throw refused;
+                }
+            }
+            unseen.keySet().forEach(names::addOther);
+            if (unseenSum != 0) {
+                addGone();
+            }
+            return new ListedNames(names, unnameable);
+        }
+
+        private void readRecords() {
+            lister.index.below(directory, record -> {
+                // Two files had the same name one after the other: one of them is gone.
+                if (unseen.put(record.diskName().name(), record) != null) {
+                    names.addOther(record.diskName().name());
+                }
+                return unseen.size() <= smallMax;
+            });
+            isLarge = unseen.size() > smallMax;
+            if (isLarge && isInLoop) {
+                throw new TooLarge();
+            }
+            if (isLarge) {
+                unseen.clear();
+                lister.index.namesBelow(directory, name -> unseenSum += hash(name));
+            }
+        }
+
+        private void take(DirectoryItem item, @Nullable Stamp stamp) {
+            if (isInLoop && ++items > smallMax) {
+                throw new TooLarge();
+            }
+            if (!item.isNameable()) {
+                unnameable = Optional.of(item.rawName());
+                return;
+            }
+            Name name = item.name();
+            IndexRecord record = takeRecord(name);
+            if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
+                names.addDirectory(name);
+            } else if (lister.mayDiffer(path.child(name), record, stamp)) {
+                if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {
+                    names.addFile(name, Completion.listed(stamp.ctimeNanos(), path.depth() + 1, stamp.inode()));
+                } else {
+                    names.addOther(name);
+                }
+            }
+        }
+
+        private @Nullable IndexRecord takeRecord(Name name) {
+            if (!isLarge) {
+                return unseen.remove(name);
+            }
+            IndexRecord record = lister.index.storedAt(new DiskName(directory, name));
+            unseenSum -= record == null ? 0 : hash(name);
+            return record;
+        }
+
+        private void addGone() throws IOException {
+            try (var _ = lister.root.stay()) {
+                for (Cursor<IndexRecord> records = lister.index.children(directory); records.hasNext(); ) {
+                    Name name = records.next().diskName().name();
+                    if (!exists(name)) {
+                        names.addOther(name);
+                    }
+                }
+            }
+        }
+
+        private boolean exists(Name name) throws FolderException {
+            try {
+                return lister.root.stat(path.child(name)) != null;
+            } catch (FolderException refused) {
+                if (isGone(refused)) {
+                    return false;
+                }
+                throw refused;
+            }
+        }
+
+        private static boolean isGone(FolderException refused) {
+            return switch (refused.errno()) {
+                case NOT_FOUND, NOT_DIRECTORY, LOOP -> true;
+                default -> false;
+            };
+        }
+
+        private static long hash(Name name) {
+            return Digest.of(name.bytes()).bytes().buffer().getLong();
+        }
+    }
+
+    private boolean mayDiffer(RelativePath path, @Nullable IndexRecord record, @Nullable Stamp stamp) {
+        return record == null
+                ? !rules.isIgnored(path, false)
+                : stamp == null
+                        || observation.isMissing(record.inode())
+                        || !isSame(record, stamp)
+                        || owners.mayMissLists(root, path, record.stamp());
+    }
+
+    private boolean isNewOrInPlace(Stamp stamp, DiskName diskName) {
+        IndexRecord own = stamp.kind() == Kind.FILE ? index.record(Inode.of(stamp, diskName)) : null;
+        return stamp.kind() == Kind.FILE && (own == null || own.diskName().equals(diskName));
+    }
+
+    private boolean isSame(IndexRecord record, Stamp stamp) {
+        boolean isSame = stamp.isUnchangedSince(record.stamp())
+                && Inode.of(stamp, record.diskName()).equals(record.inode())
+                && record.intent().isEmpty()
+                && !record.writer().isOpen()
+                && proof.isProof(record, stamp, Cause.SCAN);
+        if (isSame) {
+            owners.compare(
+                    record.attributes(), record.stamp(), record.diskName().name());
+        }
+        return isSame;
+    }
+
+    /// Adds the names that differed before to those from the listing of a directory. A file that was read and has not
+    /// changed since is left out.
+    public PendingNames toCompare(PendingNames names, Inode directory) {
+        for (Inode inode : observation.differingIn(directory)) {
+            Item item = observation.item(inode);
+            Completion listed =
+                    item == null ? null : names.closing(item.diskName().name());
+            if (item != null && listed == null) {
+                names.addOther(item.diskName().name());
+            } else if (item != null && listed != null && isReadAs(item, listed)) {
+                names.removeFile(item.diskName().name());
+            }
+        }
+        return names;
+    }
+
+    private boolean isReadAs(Item known, Completion listed) {
+        return known.isRead()
+                && known.isSettled()
+                && !known.isOpen()
+                && known.stamp().ctimeNanos() == listed.timeNanos()
+                && known.stamp().inode() == listed.number()
+                && index.record(known.inode()) == null;
+    }
+}

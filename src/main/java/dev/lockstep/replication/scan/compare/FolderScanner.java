@@ -1,0 +1,515 @@
+package dev.lockstep.replication.scan.compare;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.naming.LockFiles;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.MountedDisks;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.ignore.IgnoredPaths;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.scan.compare.FileReader.StableRead;
+import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Compares paths on disk with the folder index, and enters the differences into the [Observation]. Owned by the
+/// control loop, except for [#readLarge].
+public final class FolderScanner {
+    /// Files up to this size are read in [#compare]; larger ones need [#readLarge].
+    private static final long PROMPT_BYTES_MAX = 1 << 20;
+    /// A program may still be writing to a file that changed more recently.
+    private static final long SETTLE_NANOS = 200_000_000;
+
+    private static final int LARGE_AT_ONCE_MAX = 8;
+    private static final Content UNREAD = new Content.File(Digest.of(Bytes.EMPTY), 0);
+
+    private final Semaphore largeReads = new Semaphore(LARGE_AT_ONCE_MAX);
+    private final FolderRoot root;
+    private final MountedDisks disks;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Owners owners;
+    private final FileReader reader;
+    private final SmallContents contents;
+    private final IgnoredPaths rules;
+    private final StampProof proof;
+    private final OpenFiles open;
+    private final ProposedFiles undecided;
+    private final Consumer<RelativePath> related;
+
+    private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
+    /// Directories that were found since [#begin].
+    private final Map<RelativePath, Inode> directories = new HashMap<>();
+
+    /// @param contents takes the bytes of small files
+    /// @param related takes the other paths of a changed file that has several names
+    public FolderScanner(
+            ObservedFolder folder, SmallContents contents, StampProof proof, Consumer<RelativePath> related) {
+        this.root = folder.root();
+        this.disks = root.disks();
+        this.index = folder.index();
+        this.observation = folder.observation();
+        this.owners = folder.owners();
+        this.contents = contents;
+        this.rules = folder.rules();
+        this.reader = new FileReader(root, SmallContents.EACH_BYTES_MAX);
+        this.proof = proof;
+        this.open = new OpenFiles(root);
+        this.undecided = folder.undecided();
+        this.related = related;
+    }
+
+    /// Why a path is compared.
+    public enum Cause {
+        EVENT,
+        /// A file was renamed to the path; if it matches its record, this node did that.
+        MOVED,
+        /// A program wrote to the file. The stamp of a revision that this node has just placed may include that
+        /// write, so an equal stamp counts only if the file was read since.
+        WRITTEN,
+        /// A directory above had an event, but not the path itself.
+        LISTED,
+        /// No event. A program may still be writing to changed files.
+        SCAN
+    }
+
+    public OpenFiles openFiles() {
+        return open;
+    }
+
+    public DirectoryLister lister() {
+        return new DirectoryLister(root, index, observation, owners, rules, proof);
+    }
+
+    /// Starts a round of comparisons: within it, each directory above the paths is read once.
+    public void begin() {
+        directories.clear();
+    }
+
+    /// @param path not the root
+    public ScanResult compare(RelativePath path, Cause cause) {
+        return guarded(() -> {
+            DiskName diskName = diskName(path);
+            // If the directory is missing, so are its children.
+            return diskName == null ? compare(path.parent(), cause) : compare(path, diskName, cause);
+        });
+    }
+
+    /// Enters a file into the observation without reading it, because a program is writing to it.
+    ///
+    /// @param isWritten false if the file was only created: then it is incomplete only if it is empty and open
+    /// @return [ScanResult.Unsettled] if the file is new and incomplete: it need not be replicated yet
+    public ScanResult notice(RelativePath path, boolean isWritten) {
+        return guarded(() -> {
+            DiskName diskName = diskName(path);
+            Stamp stamp = diskName == null ? null : root.stat(path);
+            if (diskName == null || stamp == null || stamp.kind() != Kind.FILE || isLeftOut(path, diskName, stamp)) {
+                return new ScanResult.Compared();
+            }
+            Inode inode = Inode.of(stamp, diskName);
+            IndexRecord record = index.record(inode);
+            boolean isEdited = record == null || !stamp.isUnchangedSince(record.stamp());
+            // Keeps an earlier edit, which may have been proposed already.
+            if (isEdited && !observation.isDiffering(inode)) {
+                seeUnread(inode, diskName, stamp);
+            }
+            Item item = observation.item(inode);
+            boolean isNew = record == null && index.at(diskName) == null && item != null && !item.isRead();
+            boolean isKeptOpen = LockFiles.isOne(path.name(), UNREAD) || open.isRotated(path);
+            return isNew && !isKeptOpen && (isWritten || (stamp.sizeBytes() == 0 && mayBeOpen(path, stamp)))
+                    ? new ScanResult.Unsettled()
+                    : new ScanResult.Compared();
+        });
+    }
+
+    /// A file that got its name from link(2) is never closed under it.
+    private boolean mayBeOpen(RelativePath path, Stamp stamp) {
+        try (FileHandle file = root.openFound(path)) {
+            return file.hasOpenWriters();
+        } catch (FolderException unknown) {
+            return stamp.links() == 1;
+        }
+    }
+
+    private interface Comparison {
+        ScanResult run() throws IOException;
+    }
+
+    private static ScanResult guarded(Comparison comparison) {
+        try {
+            return comparison.run();
+        } catch (FolderException refused) {
+            return switch (refused.errno()) {
+                // Removed or replaced between two system calls.
+                case NOT_FOUND, NOT_DIRECTORY, LOOP, NOT_REGULAR -> new ScanResult.Unsettled();
+                case NAME_TOO_LONG -> new ScanResult.Unsupported(String.valueOf(refused.getMessage()));
+                default -> new ScanResult.Unreadable(String.valueOf(refused.getMessage()));
+            };
+        } catch (IOException failed) {
+            return new ScanResult.Unreadable(String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /// @return null if the directory above is missing
+    private @Nullable DiskName diskName(RelativePath path) throws IOException {
+        Inode directory = directory(path.parent());
+        return directory == null ? null : new DiskName(directory, path.name());
+    }
+
+    /// Not recursive: a tree may be deeper than the stack.
+    ///
+    /// @return null if there is no directory at the path
+    private @Nullable Inode directory(RelativePath path) throws IOException {
+        Deque<RelativePath> unknown = new ArrayDeque<>();
+        Inode inode = Inode.ROOT;
+        for (RelativePath above = path; !above.isRoot(); above = above.parent()) {
+            Inode known = directories.get(above);
+            if (known != null) {
+                inode = known;
+                break;
+            }
+            unknown.push(above);
+        }
+        while (inode != null && !unknown.isEmpty()) {
+            RelativePath next = unknown.pop();
+            inode = enter(next, new DiskName(inode, next.name()));
+        }
+        return inode;
+    }
+
+    private @Nullable Inode enter(RelativePath path, DiskName diskName) throws IOException {
+        Stamp stamp = stat(path, diskName);
+        if (stamp == null || stamp.kind() != Kind.DIRECTORY || isLeftOut(path, diskName, stamp)) {
+            return null;
+        }
+        Inode inode = Inode.of(stamp, diskName);
+        Item there = observation.at(diskName);
+        if (there == null || !there.inode().equals(inode)) {
+            compareDirectory(path, inode, diskName, stamp);
+        }
+        directories.put(path, inode);
+        return inode;
+    }
+
+    /// @throws FolderException also if a disk is away that was mounted there: its files are not deleted
+    private @Nullable Stamp stat(RelativePath path, DiskName diskName) throws IOException {
+        IndexRecord recorded = index.at(diskName);
+        Item now = recorded == null ? null : observation.item(recorded.inode());
+        boolean isMoved = now != null && !now.diskName().equals(diskName);
+        return recorded == null || isMoved || !recorded.content().isDirectory()
+                ? root.stat(path)
+                : disks.stat(
+                        root,
+                        path,
+                        recorded.stamp(),
+                        diskName.directory().device(),
+                        () -> index.holdsAny(recorded.inode()));
+    }
+
+    private ScanResult compare(RelativePath path, DiskName diskName, Cause cause) throws IOException {
+        Stamp stamp = stat(path, diskName);
+        if (stamp == null || stamp.kind() == Kind.SPECIAL || isLeftOut(path, diskName, stamp)) {
+            Item before = observation.at(diskName);
+            if (before != null) {
+                observation.miss(before.inode());
+            }
+            if (stamp != null && stamp.kind() == Kind.SPECIAL) {
+                return new ScanResult.Unsupported("not a regular file, directory or symlink");
+            }
+            return stamp != null || before == null ? new ScanResult.Compared() : new ScanResult.Gone(before.inode());
+        }
+        Inode inode = Inode.of(stamp, diskName);
+        return switch (stamp.kind()) {
+            case DIRECTORY -> {
+                directories.put(path, inode);
+                yield compareDirectory(path, inode, diskName, stamp);
+            }
+            case SYMLINK -> {
+                see(inode, diskName, new Content.Symlink(root.readlink(path)), stamp);
+                yield new ScanResult.Compared();
+            }
+            case FILE, SPECIAL -> compareFile(path, inode, diskName, stamp, cause);
+        };
+    }
+
+    /// Whether a new file is ignored, or a new directory holds only ignored files. A replicated entry stays
+    /// replicated until it gets an ignored name.
+    private boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
+        if (!rules.isAny() || index.at(diskName) != null) {
+            return false;
+        }
+        boolean isDirectory = stamp.kind() == Kind.DIRECTORY;
+        return rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path));
+    }
+
+    /// Whether an ignored file is at a path, so that no entry can be placed there.
+    public boolean isLeftOut(RelativePath path) {
+        try {
+            Stamp stamp = rules.isAny() && !path.isRoot() ? root.stat(path) : null;
+            DiskName diskName = stamp == null ? null : diskName(path);
+            return stamp != null && diskName != null && isLeftOut(path, diskName, stamp);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /// Whether a directory is not empty and holds only ignored files.
+    public boolean holdsOnlyIgnored(RelativePath directory) throws IOException {
+        AtomicBoolean isOnlyIgnored = new AtomicBoolean();
+        root.forEachItem(directory, item -> {
+            RelativePath path = item.isNameable() ? directory.child(item.name()) : null;
+            Stamp stamp = path == null ? null : root.stat(path);
+            boolean isDirectory = stamp != null && stamp.kind() == Kind.DIRECTORY;
+            isOnlyIgnored.set(
+                    path != null && (rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path))));
+            return isOnlyIgnored.get();
+        });
+        return isOnlyIgnored.get();
+    }
+
+    /// Ignores the times of a directory: they change with its children.
+    private ScanResult compareDirectory(RelativePath path, Inode inode, DiskName diskName, Stamp found)
+            throws IOException {
+        IndexRecord record = index.record(inode);
+        Stamp stamp = withLists(path, found);
+        boolean isSame = record != null
+                && record.stamp().lists() != null
+                && stamp.isSameInode(record.stamp())
+                && stamp.isAllowedAs(record.stamp());
+        see(inode, diskName, new Content.Directory(), record != null && isSame ? record.stamp() : stamp);
+        return new ScanResult.Compared();
+    }
+
+    private Stamp withLists(RelativePath path, Stamp stamp) throws IOException {
+        Stamp now = stamp.lists() == null ? root.statWithLists(path) : null;
+        return now == null ? stamp : stamp.having(now.lists());
+    }
+
+    private ScanResult compareFile(RelativePath path, Inode inode, DiskName diskName, Stamp stamp, Cause cause)
+            throws IOException {
+        IndexRecord record = index.record(inode);
+        if (record != null && stamp.isUnchangedSince(record.stamp()) && !isKnownToDiffer(record)) {
+            if (proof.isProof(record, stamp, cause)) {
+                seeUnchanged(path, record, diskName, stamp, cause);
+                return new ScanResult.Compared();
+            }
+            if (proof.isChangedThisTick(stamp)) {
+                return new ScanResult.Unsettled();
+            }
+        }
+        Item known = observation.item(inode);
+        boolean isKnown = known != null
+                && known.isRead()
+                && known.diskName().equals(diskName)
+                && stamp.isUnchangedSince(known.stamp());
+        if (known != null && isKnown && record == null && known.isSettled() && !known.isOpen()) {
+            return new ScanResult.Compared();
+        }
+        if (!isKnown && proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes()))) {
+            seeUnread(inode, diskName, stamp);
+            return new ScanResult.Unsettled();
+        }
+        StableRead read = readFiles.remove(path);
+        if (read == null || !read.isValidAt(stamp)) {
+            if (stamp.sizeBytes() > PROMPT_BYTES_MAX) {
+                seeUnread(inode, diskName, stamp);
+                boolean isRewritten = record == null ? index.at(diskName) != null : !stamp.isLongerThan(record.stamp());
+                return new ScanResult.Large(earlier(inode, diskName), isRewritten);
+            }
+            read = reader.read(
+                    new FileReader.Found(path, stamp, EditedBytes.UNUSED),
+                    cause != Cause.WRITTEN && record != null,
+                    earlier(inode, diskName));
+        }
+        if (read == null) {
+            seeUnread(inode, diskName, stamp);
+            return new ScanResult.Unsettled();
+        }
+        FailPoint.SCANNING_READ.pass();
+        Digest digest = read.content().digest();
+        boolean isEdited = record == null || !record.content().equals(read.content());
+        if (isEdited) {
+            read.bytes().ifPresent(bytes -> contents.add(path, digest, bytes));
+        }
+        boolean isSuspected = (known != null && known.isOpen())
+                || (record != null && (record.writer().isOpen() || (isEdited && cause == Cause.SCAN)));
+        boolean isOpen = stamp.isLongerThan(read.stamp())
+                || ((isEdited || isSuspected) && open.isOpen(path, stamp, isSuspected));
+        see(new Item(
+                inode,
+                diskName,
+                read.content(),
+                attributes(inode, diskName, read.stamp()),
+                read.stamp(),
+                !proof.isChangedThisTick(stamp),
+                true,
+                isOpen,
+                read.prefixes()));
+        compareOtherNames(inode, read.stamp());
+        return read.isGrown()
+                ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()))
+                : new ScanResult.Compared();
+    }
+
+    /// Whether a read has found another content. The stamp may still be the recorded one, if a program has written
+    /// to the file while this node changed it.
+    private boolean isKnownToDiffer(IndexRecord record) {
+        Item known = observation.isDiffering(record.inode()) ? observation.item(record.inode()) : null;
+        return known != null && known.isRead() && !known.content().equals(record.content());
+    }
+
+    /// Enters a file that has the content of its record.
+    private void seeUnchanged(RelativePath path, IndexRecord record, DiskName diskName, Stamp stamp, Cause cause)
+            throws IOException {
+        Inode inode = record.inode();
+        // A change of access control lists while this node placed the file shows only in an event: read
+        // them again.
+        Stamp known = cause == Cause.EVENT && !record.isSettled() ? stamp : record.stamp();
+        Stamp listed = withLists(path, known);
+        boolean isOpen = record.writer().isOpen() && open.isOpen(path, stamp, true);
+        see(new Item(
+                inode,
+                diskName,
+                record.content(),
+                attributes(inode, diskName, listed),
+                listed,
+                record.isSettled(),
+                true,
+                isOpen,
+                Set.of()));
+    }
+
+    /// The contents that may be the base of the file's next edit.
+    private Set<Content> earlier(Inode inode, DiskName diskName) {
+        Set<Content> earlier = new HashSet<>();
+        Optional<IndexRecord> base = Optional.ofNullable(base(inode, diskName));
+        base.map(IndexRecord::content).ifPresent(earlier::add);
+        base.flatMap(IndexRecord::intent).flatMap(IndexRecord.Intent::longer).ifPresent(earlier::add);
+        undecided.content(inode).ifPresent(earlier::add);
+        return earlier;
+    }
+
+    /// The record of the file, or of the one that it was saved over.
+    private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
+        IndexRecord record = index.record(inode);
+        return record != null ? record : index.at(diskName);
+    }
+
+    /// How long a file without an event must be unchanged before it is read, because a program may be writing to
+    /// it. A small file in a new directory is usually complete.
+    private static long settleNanos(Cause cause, boolean isNew, long sizeBytes) {
+        return switch (cause) {
+            case EVENT, MOVED, WRITTEN -> -1;
+            case LISTED -> isNew && (sizeBytes == 0 || sizeBytes > SmallContents.EACH_BYTES_MAX) ? SETTLE_NANOS : -1;
+            // An upload may have begun before this node started, and pause.
+            case SCAN -> isNew ? 10 * SETTLE_NANOS : SETTLE_NANOS;
+        };
+    }
+
+    /// A write through one name of a file causes no event for its other names, nor does a new or removed name.
+    private void compareOtherNames(Inode inode, Stamp stamp) {
+        for (IndexRecord other : index.names(inode)) {
+            Item item = other.inode().equals(inode) ? null : observation.item(other.inode());
+            RelativePath path = item == null || item.stamp().isUnchangedSince(stamp) ? null : index.path(other);
+            if (path != null) {
+                related.accept(path);
+            }
+        }
+    }
+
+    private void seeUnread(Inode inode, DiskName diskName, Stamp stamp) {
+        see(new Item(
+                inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of()));
+    }
+
+    /// A directory or symlink.
+    private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
+        see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
+    }
+
+    private Attributes attributes(Inode inode, DiskName diskName, Stamp stamp) {
+        IndexRecord base = base(inode, diskName);
+        return base == null
+                ? owners.attributesOf(stamp, null, null)
+                : owners.attributesOf(stamp, base.attributes(), base.stamp());
+    }
+
+    private void see(Item item) {
+        IndexRecord record = index.record(item.inode());
+        observation.see(item);
+        if (record != null) {
+            owners.compare(record.attributes(), record.stamp(), item.diskName().name());
+        }
+    }
+
+    /// Reads a file of any size. Waits while [#LARGE_AT_ONCE_MAX] others are read. Any thread.
+    ///
+    /// @return null if the file changed meanwhile
+    @Nullable
+    StableRead readLarge(RelativePath path, Set<Content> earlier, LongFunction<EditedBytes> passed) throws IOException {
+        largeReads.acquireUninterruptibly();
+        try {
+            Stamp stamp = root.stat(path);
+            return stamp == null || stamp.kind() != Kind.FILE
+                    ? null
+                    : reader.read(new FileReader.Found(path, stamp, passed.apply(stamp.sizeBytes())), true, earlier);
+        } finally {
+            largeReads.release();
+        }
+    }
+
+    /// Keeps the result of [#readLarge] for the next comparison of the path.
+    void onRead(StableRead read, RelativePath path) {
+        readFiles.put(path, read);
+    }
+
+    /// Whether the path has no observed change that is still to be proposed or decided.
+    public boolean isAsRecorded(RelativePath path) {
+        try {
+            DiskName diskName = diskName(path);
+            Item item = diskName == null ? null : observation.at(diskName);
+            IndexRecord record = diskName == null ? null : index.at(diskName);
+            Inode inode = item != null ? item.inode() : record == null ? null : record.inode();
+            return inode == null || (!observation.isDiffering(inode) && !undecided.contains(inode));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /// The observation of a path that was compared since [#begin]; null if nothing is there.
+    public @Nullable Item observed(RelativePath path) {
+        Inode directory = directoryAt(path.parent());
+        return directory == null ? null : observation.at(new DiskName(directory, path.name()));
+    }
+
+    /// The directory that was found at the path since [#begin], or null.
+    public @Nullable Inode directoryAt(RelativePath path) {
+        return path.isRoot() ? Inode.ROOT : directories.get(path);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.lockstep.replication.scan.compare;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderRoot;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the bytes of small files from their scan to their proposal. If there are too many, the oldest are
+/// dropped and read again. Owned by the control loop.
+public final class SmallContents {
+    /// Files up to this size are replicated through the log.
+    public static final int EACH_BYTES_MAX = Limits.INLINE_BYTES_MAX;
+
+    private static final int BYTES_MAX = 8 << 20;
+
+    private final FolderRoot root;
+    private final Map<RelativePath, Kept> byPath = new LinkedHashMap<>();
+    private int bytes;
+
+    private record Kept(Digest digest, Bytes content) {}
+
+    public SmallContents(FolderRoot root) {
+        this.root = root;
+    }
+
+    void add(RelativePath path, Digest digest, Bytes content) {
+        remove(path);
+        byPath.put(path, new Kept(digest, content));
+        bytes += content.size();
+        while (bytes > BYTES_MAX) {
+            remove(byPath.keySet().iterator().next());
+        }
+    }
+
+    private @Nullable Kept remove(RelativePath path) {
+        Kept before = byPath.remove(path);
+        bytes -= before == null ? 0 : before.content().size();
+        return before;
+    }
+
+    /// Returns and drops the bytes of a file that was read at the path.
+    ///
+    /// @return empty if the file has changed since
+    public Optional<Bytes> take(RelativePath path, Content.File file) {
+        Kept kept = remove(path);
+        return kept != null && kept.digest().equals(file.digest())
+                ? Optional.of(kept.content())
+                : read(path, (int) file.sizeBytes())
+                        .filter(read -> Digest.of(read).equals(file.digest()));
+    }
+
+    /// Drops contents that nobody will propose: the files are the same as in the cluster.
+    public void clear() {
+        byPath.clear();
+        bytes = 0;
+    }
+
+    /// Whether further contents would soon push out some that are not proposed yet.
+    public boolean isFilling() {
+        return bytes > BYTES_MAX / 2;
+    }
+
+    private Optional<Bytes> read(RelativePath path, int sizeBytes) {
+        try (FileHandle open = root.openRead(path)) {
+            return Optional.ofNullable(FileReader.readWhole(open, sizeBytes));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+}

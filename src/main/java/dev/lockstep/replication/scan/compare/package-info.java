@@ -1,0 +1,8 @@
+/// Reads files and directories, and compares them with the folder index.
+///
+/// May use `folder`, `folder.metadata`, `ignore`, `index`, `linux`, `order`, `owners`, `reconcile`,
+/// `scan.observed` and `watch`.
+@NullMarked
+package dev.lockstep.replication.scan.compare;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,12 @@
+package dev.lockstep.replication.scan.observed;
+
+import dev.lockstep.base.model.RelativePath;
+
+/// The part of the folder that a barrier waits for: a path, everything below it, and the directories above it.
+public record Subtree(RelativePath top) {
+    public static final Subtree WHOLE = new Subtree(RelativePath.ROOT);
+
+    public boolean contains(RelativePath path) {
+        return path.startsWith(top) || top.startsWith(path);
+    }
+}

@@ -1,0 +1,365 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.stream.Stream;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends contents to peers, many of them together. The sender lists the contents of a batch, the receiver
+/// answers which of them it lacks ([BatchReceiver]), the sender sends their bytes one after the other, and the
+/// receiver answers which contents of the list are durable. The batches for one peer use few lasting streams.
+/// Thread-safe.
+final class BatchSender implements AutoCloseable {
+    /// A stream for batches begins with this byte, other streams with a digest.
+    static final byte MARK = 2;
+    /// Length of a digest, which the receiver reads first.
+    static final int MARK_BYTES = 33;
+
+    static final int CONTENTS_MAX = 128;
+    /// Answers of the receiver about a content.
+    static final byte NO = 0;
+    static final byte YES = 1;
+    /// Comes any number of times before the answers, so that the sender knows that the receiver is working.
+    static final byte WORKING = 2;
+
+    static final int BUFFER_BYTES = 256 << 10;
+    /// A batch is complete when it has so many bytes.
+    private static final long BYTES_MIN = 16L << 20;
+    /// For one peer: while one batch waits for the peer's disk, the other one is being sent.
+    private static final int STREAMS_MAX = 2;
+    private static final int WAITING_MAX = 4096;
+    /// Shorter than the time after which the receiver closes an unused stream.
+    private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
+    static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    /// How long a silent peer, or one that takes no batches, is offered none.
+    private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
+
+    private final AtomicLong fallbacks = new AtomicLong();
+    private final PeerStreamLink link;
+    private final ContentStore store;
+    private final long silenceNanos;
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+    private final Set<Sender> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    /// @param link       opens streams to peers that take batches only
+    /// @param silenceMax a peer that takes nothing and answers nothing for so long is silent
+    BatchSender(PeerStreamLink link, ContentStore store, Duration silenceMax) {
+        this.silenceNanos = silenceMax.toNanos();
+        this.link = link;
+        this.store = store;
+    }
+
+    enum Arrival {
+        DURABLE,
+        /// The content did not arrive in a batch; calls may transfer it, or report the reason.
+        REFUSED,
+        /// Nobody knows whether the content arrived.
+        SILENT
+    }
+
+    private record Shipment(Content.File content, Optional<RelativePath> path, CompletableFuture<Arrival> arrival) {}
+
+    /// @param path of the file in the folder, if known
+    CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
+        if (store.inFolder().isGrown(content.digest())) {
+            // A call transfers only the new end.
+            return CompletableFuture.completedFuture(Arrival.REFUSED);
+        }
+        Shipment item = new Shipment(content, path, new CompletableFuture<>());
+        Optional<Arrival> refusal = peers.computeIfAbsent(peer, Peer::new).add(item);
+        refusal.ifPresent(item.arrival()::complete);
+        return item.arrival();
+    }
+
+    /// The contents that wait for one peer. Guarded by itself.
+    private final class Peer {
+        private final NodeId id;
+        private final Deque<Shipment> waiting = new ArrayDeque<>();
+        private int senders;
+        private int unused;
+        private Arrival refusal = Arrival.REFUSED;
+        private long refusedUntilNanos = System.nanoTime();
+
+        private Peer(NodeId id) {
+            this.id = id;
+        }
+
+        /// @return why the content cannot be sent in a batch now; empty if it will be
+        private synchronized Optional<Arrival> add(Shipment item) {
+            if (isClosed || refusedUntilNanos - System.nanoTime() > 0) {
+                return Optional.of(refusal);
+            }
+            if (waiting.size() >= WAITING_MAX) {
+                return Optional.of(Arrival.REFUSED);
+            }
+            waiting.addLast(item);
+            if (unused > 0) {
+                notify();
+            } else if (senders < STREAMS_MAX) {
+                senders++;
+                running.add(new Sender(this));
+            }
+            return Optional.empty();
+        }
+
+        /// Waits for contents.
+        ///
+        /// @return none if the sender is to end
+        private synchronized List<Shipment> next() throws InterruptedException {
+            long untilNanos = System.nanoTime() + UNUSED_NANOS;
+            unused++;
+            while (waiting.isEmpty() && !isClosed && untilNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, untilNanos - System.nanoTime());
+            }
+            unused--;
+            List<Shipment> batch = new ArrayList<>();
+            long bytes = 0;
+            while (!waiting.isEmpty() && batch.size() < CONTENTS_MAX && bytes < BYTES_MIN) {
+                Shipment item = waiting.removeFirst();
+                bytes += item.content().sizeBytes();
+                batch.add(item);
+            }
+            senders -= batch.isEmpty() ? 1 : 0;
+            return batch;
+        }
+
+        private void avoid(Arrival why) {
+            List<Shipment> refused;
+            synchronized (this) {
+                refusal = why;
+                refusedUntilNanos = System.nanoTime() + AVOIDED_NANOS;
+                refused = List.copyOf(waiting);
+                waiting.clear();
+            }
+            refused.forEach(item -> item.arrival().complete(why));
+        }
+    }
+
+    /// How many batches did not arrive, so that their contents were offered by calls.
+    long fallbacks() {
+        return fallbacks.get();
+    }
+
+    /// Sends one batch after the other over one stream.
+    private final class Sender {
+        private final Peer peer;
+        private final Thread thread;
+        private volatile @Nullable Stream stream;
+        private volatile int batchesEnded;
+        private volatile long movedNanos;
+
+        private Sender(Peer peer) {
+            this.peer = peer;
+            // Not a virtual thread: reading files would keep other virtual threads from running.
+            this.thread =
+                    Thread.ofPlatform().daemon().name("batches-" + peer.id).start(this::run);
+        }
+
+        private void run() {
+            try (Arena memory = Arena.ofConfined()) {
+                ByteBuffer buffer = memory.allocate(BUFFER_BYTES).asByteBuffer();
+                for (List<Shipment> next = peer.next(); !next.isEmpty(); next = peer.next()) {
+                    send(next, buffer);
+                }
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            } finally {
+                closeStream();
+                running.remove(this);
+            }
+        }
+
+        private void send(List<Shipment> next, ByteBuffer buffer) {
+            int number = batchesEnded;
+            movedNanos = System.nanoTime();
+            watch(number, next, silenceNanos);
+            try (var _ = store.stay()) {
+                Stream open = stream;
+                ship(open == null ? open() : open, next, buffer);
+            } catch (IOException broken) {
+                fallbacks.incrementAndGet();
+                log.atDebug()
+                        .addKeyValue("peer", peer.id)
+                        .addKeyValue("cause", broken.toString())
+                        .log("a batch did not arrive");
+                closeStream();
+            } finally {
+                batchesEnded = number + 1;
+                next.forEach(item -> item.arrival().complete(Arrival.REFUSED));
+            }
+        }
+
+        private Stream open() throws IOException {
+            try {
+                Stream opened = link.open(peer.id);
+                stream = opened;
+                byte[] mark = new byte[MARK_BYTES];
+                mark[0] = MARK;
+                opened.write(ByteBuffer.wrap(mark));
+                return opened;
+            } catch (IOException refused) {
+                peer.avoid(Arrival.REFUSED);
+                throw refused;
+            }
+        }
+
+        private void watch(int number, List<Shipment> watched, long nanos) {
+            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(() -> {
+                long left = movedNanos + silenceNanos - System.nanoTime();
+                if (batchesEnded == number && left > 0) {
+                    watch(number, watched, left);
+                } else if (batchesEnded == number) {
+                    peer.avoid(Arrival.SILENT);
+                    watched.forEach(item -> item.arrival().complete(Arrival.SILENT));
+                    closeStream();
+                }
+            });
+        }
+
+        private void closeStream() {
+            Stream open = stream;
+            stream = null;
+            if (open != null) {
+                open.close();
+            }
+        }
+
+        private void ship(Stream to, List<Shipment> items, ByteBuffer buffer) throws IOException {
+            Wire.ContentBatch.Builder list = Wire.ContentBatch.newBuilder();
+            for (Shipment item : items) {
+                Wire.Stage.Builder stage = Transfer.stage(item.content(), item.path());
+                store.inFolder()
+                        .proposedAttributes(item.content().digest())
+                        .ifPresent(own -> stage.setAttributes(
+                                Wire.Attributes.newBuilder().setMode(own.mode()).setMtimeNanos(own.mtimeNanos())));
+                list.addContents(stage);
+            }
+            Bytes encoded = Messages.encode(list.build());
+            buffer.clear();
+            put(to, ByteBuffer.allocate(Integer.BYTES).putInt(encoded.size()).flip(), buffer);
+            put(to, encoded.buffer(), buffer);
+            flush(to, buffer);
+            byte[] isLacking = answers(to, items.size());
+            for (int i = 0; i < isLacking.length; i++) {
+                if (isLacking[i] == YES) {
+                    put(to, items.get(i).content(), buffer);
+                }
+            }
+            flush(to, buffer);
+            byte[] isDurable = answers(to, items.size());
+            for (int i = 0; i < isDurable.length; i++) {
+                items.get(i).arrival().complete(isDurable[i] == YES ? Arrival.DURABLE : Arrival.REFUSED);
+            }
+        }
+
+        private byte[] answers(Stream from, int count) throws IOException {
+            ByteBuffer first = ByteBuffer.allocate(1);
+            do {
+                from.read(first.clear());
+                movedNanos = System.nanoTime();
+            } while (first.get(0) == WORKING);
+            ByteBuffer answers = ByteBuffer.allocate(count).put(first.flip());
+            from.read(answers);
+            return answers.array();
+        }
+
+        private void put(Stream to, ByteBuffer bytes, ByteBuffer buffer) throws IOException {
+            while (bytes.hasRemaining()) {
+                int length = Math.min(bytes.remaining(), room(to, buffer));
+                buffer.put(bytes.slice(bytes.position(), length));
+                bytes.position(bytes.position() + length);
+            }
+        }
+
+        /// If the content cannot be read any more, other bytes are sent instead: the receiver refuses them.
+        private void put(Stream to, Content.File content, ByteBuffer buffer) throws IOException {
+            try (OpenContent open = openOrNull(content)) {
+                boolean isReadable = open != null && open.sizeBytes() == content.sizeBytes();
+                for (long at = 0; at < content.sizeBytes(); ) {
+                    int length = (int) Math.min(room(to, buffer), content.sizeBytes() - at);
+                    isReadable =
+                            isReadable && open != null && tryRead(open, buffer.slice(buffer.position(), length), at);
+                    buffer.position(buffer.position() + length);
+                    at += length;
+                }
+            }
+        }
+
+        private @Nullable OpenContent openOrNull(Content.File content) {
+            try {
+                return store.openToCompare(content.digest());
+            } catch (IOException gone) {
+                return null;
+            }
+        }
+
+        private boolean tryRead(OpenContent open, ByteBuffer target, long offset) {
+            try {
+                open.read(target, offset);
+                return true;
+            } catch (IOException changed) {
+                return false;
+            }
+        }
+
+        private int room(Stream to, ByteBuffer buffer) throws IOException {
+            if (!buffer.hasRemaining()) {
+                flush(to, buffer);
+            }
+            return buffer.remaining();
+        }
+
+        private void flush(Stream to, ByteBuffer buffer) throws IOException {
+            if (buffer.flip().hasRemaining()) {
+                to.write(buffer);
+                movedNanos = System.nanoTime();
+            }
+            buffer.clear();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        for (Peer peer : peers.values()) {
+            synchronized (peer) {
+                peer.notifyAll();
+            }
+        }
+        running.forEach(Sender::closeStream);
+        try {
+            for (Sender sender : running) {
+                // It may still read a file of the folder, which is closed next.
+                sender.thread.join(CLOSING_MAX);
+            }
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

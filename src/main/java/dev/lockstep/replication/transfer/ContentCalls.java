@@ -1,0 +1,219 @@
+package dev.lockstep.replication.transfer;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.NeighbouringFiles;
+import dev.lockstep.disk.content.chunks.Chunk;
+import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.disk.content.space.WriteRefused;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/// Answers the calls of peers for contents. Thread-safe.
+final class ContentCalls {
+    /// About how many bytes of a content one answer lists the chunks of.
+    private static final long CUT_BYTES = 64L << 20;
+    /// Lists of chunks that are kept, because several peers request the same ones at about the same time.
+    private static final int CUTS_KEPT_MAX = 16;
+    /// Builds that take streams but no batches answer with no bytes.
+    private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
+
+    private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
+
+    private final ContentStore store;
+    private final SendPermits permits;
+    private final PeerLines lines;
+
+    private final Downloads downloads;
+    private final Predicate<Digest> isClaimed;
+    private final Map<Wire.Cut, CompletableFuture<Bytes>> cuts = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Wire.Cut, CompletableFuture<Bytes>> eldest) {
+            return size() > CUTS_KEPT_MAX;
+        }
+    };
+
+    ContentCalls(
+            ContentStore store,
+            SendPermits permits,
+            PeerLines lines,
+            Downloads downloads,
+            Predicate<Digest> isClaimed) {
+        this.isClaimed = isClaimed;
+        this.store = store;
+        this.permits = permits;
+        this.lines = lines;
+        this.downloads = downloads;
+    }
+
+    /// Answers a call whose method begins with [Transfer#PREFIX].
+    Bytes serve(String method, Bytes request, boolean isFar) throws IOException {
+        return switch (method) {
+            case Transfer.FETCH -> limited(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);
+            case Transfer.CUT -> serveCut(Messages.decode(Wire.Cut.parser(), request));
+            case Transfer.STAGE -> serveStage(Messages.decode(Wire.Stage.parser(), request));
+            case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
+            case Transfer.CLAIMS -> answerEach(Messages.decode(Wire.Has.parser(), request), isClaimed::test);
+            case Transfer.DATA -> serveData(new Digest(request));
+            case Transfer.STREAMS -> TAKES_BATCHES;
+            case SendPermits.TURN -> permits.grant(new Digest(request));
+            case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
+            default -> throw new IOException("no such call: " + method);
+        };
+    }
+
+    private Bytes limited(Bytes answer, boolean isFar) throws IOException {
+        if (isFar) {
+            try {
+                Thread.sleep(lines.sending().take(answer.size()));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new IOException("stopping", interrupted);
+            }
+        }
+        return answer;
+    }
+
+    private Bytes serveFetch(Wire.Fetch fetch) throws IOException {
+        if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.RANGE_BYTES) {
+            throw new IOException("a fetch out of bounds");
+        }
+        try (OpenContent content = store.openToCompare(new Digest(Messages.copy(fetch.getDigest())))) {
+            if (content == null) {
+                throw new IOException("content is not here");
+            }
+            int length = (int) Math.min(fetch.getLength(), Math.max(0, content.sizeBytes() - fetch.getOffset()));
+            ByteBuffer range = ByteBuffer.allocate(length);
+            content.read(range, fetch.getOffset());
+            return Bytes.wrap(range.array());
+        }
+    }
+
+    private Bytes serveCut(Wire.Cut asked) throws IOException {
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        CompletableFuture<Bytes> before;
+        synchronized (cuts) {
+            before = cuts.putIfAbsent(asked, answer);
+        }
+        if (before != null) {
+            return Transfer.await(before, Transfer.SILENCE_MAX);
+        }
+        try (OpenContent content = store.openToCompare(new Digest(Messages.copy(asked.getDigest())))) {
+            if (content == null) {
+                throw new IOException("content is not here");
+            }
+            Wire.CutAnswer.Builder chunks = Wire.CutAnswer.newBuilder();
+            List<Chunk> known =
+                    store.knownChunks().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
+            (known.isEmpty() ? Chunk.cut(content, asked.getOffset(), CUT_BYTES) : known)
+                    .forEach(chunk -> chunks.addLengths(chunk.length()).addSums(chunk.sum()));
+            answer.complete(Messages.encode(chunks.build()));
+            return answer.join();
+        } finally {
+            if (!answer.isDone()) {
+                answer.completeExceptionally(new IOException("the content could not be cut"));
+                synchronized (cuts) {
+                    cuts.remove(asked, answer);
+                }
+            }
+        }
+    }
+
+    private Bytes serveData(Digest digest) throws IOException {
+        try (OpenContent content = store.openToCompare(digest)) {
+            if (content == null) {
+                throw new IOException("content is not here");
+            }
+            return Bytes.utf8(Long.toString(content.dataBytes()));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Question {
+        boolean isSo(Digest content) throws IOException;
+    }
+
+    private Bytes answerEach(Wire.Has asked, Question question) throws IOException {
+        if (asked.getDigestsCount() > Transfer.HAS_MAX) {
+            throw new IOException("too many contents asked for at once");
+        }
+        Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
+        try (var _ = store.stay()) {
+            for (ByteString digest : asked.getDigestsList()) {
+                answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
+            }
+        }
+        return Messages.encode(answer.build());
+    }
+
+    private Bytes serveTogether(Wire.Has asked) throws IOException {
+        // The files of one request are mostly in one directory.
+        try (var _ = store.stay()) {
+            return readTogether(asked);
+        }
+    }
+
+    private Bytes readTogether(Wire.Has asked) throws IOException {
+        Wire.Together.Builder answer = Wire.Together.newBuilder();
+        NeighbouringFiles files = store.neighbours();
+        long bytes = 0;
+        for (ByteString digest : asked.getDigestsList()) {
+            try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
+                bytes += content == null ? 0 : content.sizeBytes();
+                if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
+                    ByteBuffer whole = ByteBuffer.allocate((int) content.sizeBytes());
+                    content.read(whole, 0);
+                    answer.addContents(Messages.share(Bytes.wrap(whole.array())));
+                }
+            }
+        }
+        return Messages.encode(answer.build());
+    }
+
+    private Bytes serveStage(Wire.Stage stage) throws IOException {
+        store.leases().renew(Transfer.content(stage).digest());
+        if (store.growing().has(Transfer.content(stage), Transfer.path(stage).orElse(RelativePath.ROOT))) {
+            return stageAnswer(stage, true);
+        }
+        CompletableFuture<Void> staged =
+                downloads.fetch(Transfer.content(stage), Transfer.path(stage), List.of(new NodeId(stage.getOrigin())));
+        try {
+            Futures.get(staged, STAGE_WAIT);
+            return stageAnswer(stage, true);
+        } catch (TimeoutException working) {
+            return stageAnswer(stage, false);
+        } catch (IOException failure) {
+            String refusal = WriteRefused.reason(failure)
+                    .filter(_ -> stage.getReadsRefusal())
+                    .orElseThrow(() -> failure);
+            return Messages.encode(
+                    Wire.StageAnswer.newBuilder().setRefusal(refusal).build());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("stopping", interrupted);
+        }
+    }
+
+    private Bytes stageAnswer(Wire.Stage stage, boolean isDurable) {
+        long rate = lines.to(new NodeId(stage.getOrigin())).contents().rate().orElse(0);
+        return Messages.encode(Wire.StageAnswer.newBuilder()
+                .setIsDurable(isDurable)
+                .setBytesPerSecond(rate)
+                .build());
+    }
+}

@@ -1,0 +1,244 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.Receiver;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds contents on any node of the cluster. Calls block; use virtual threads.
+public final class ContentSearch {
+    /// Readers may be off for weeks.
+    private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final int RECEIVING_MAX = 4;
+    /// A content that moves into or out of the folder is in no known place until the index has it. All nodes move
+    /// it at the same moment, just after the commit.
+    private static final Duration MOVING = Duration.ofSeconds(1);
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
+
+    private final NodeId self;
+    private final Supplier<List<NodeId>> voters;
+    private final Supplier<List<NodeId>> others;
+    /// Asked in addition to the voters.
+    private final Set<NodeId> undoers;
+
+    private final PeerLink link;
+    private final ContentStore store;
+    private final Transfer transfer;
+    private final Semaphore receiving;
+
+    /// @param voters all voting nodes, including this one
+    /// @param others all other members, including readers
+    public ContentSearch(
+            NodeId self,
+            Supplier<List<NodeId>> voters,
+            Supplier<List<NodeId>> others,
+            PeerLink link,
+            ContentStore store,
+            Transfer transfer) {
+        this.self = self;
+        this.voters = voters;
+        this.link = link;
+        this.store = store;
+        this.transfer = transfer;
+        this.others = others;
+        this.undoers = Set.of();
+        this.receiving = new Semaphore(RECEIVING_MAX);
+    }
+
+    private ContentSearch(ContentSearch usual, Set<NodeId> undoers) {
+        this.self = usual.self;
+        this.voters = usual.voters;
+        this.link = usual.link;
+        this.store = usual.store;
+        this.transfer = usual.transfer;
+        this.others = usual.others;
+        this.undoers = Set.copyOf(undoers);
+        this.receiving = usual.receiving;
+    }
+
+    /// A search for undone versions, which also asks the nodes that have undone them, as long as these are members.
+    public ContentSearch including(Set<NodeId> nodes) {
+        return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
+    }
+
+    /// The result of a search for a content.
+    public sealed interface Found {
+        /// The receiver closes the content.
+        record Open(OpenContent content) implements Found {}
+
+        /// @param holders the nodes that reported the content but could not send it
+        record Nowhere(Holders holders) implements Found {}
+    }
+
+    /// Asks all voters which of the contents they hold.
+    ///
+    /// @param contents any number; many are split over several calls
+    public Holders holders(Collection<Digest> contents) {
+        return holders(contents, true);
+    }
+
+    /// Like [#holders(Collection)].
+    ///
+    /// @param mayBeHere false if this node has just been searched
+    public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
+        Set<NodeId> asked = new TreeSet<>(voters.get());
+        undoers.stream()
+                .filter(node -> node.equals(self) || others.get().contains(node))
+                .forEach(asked::add);
+        asked.removeIf(node -> !mayBeHere && node.equals(self));
+        return questions().ask(Transfer.HAS, contents, asked, this::timeout);
+    }
+
+    /// Asks all members which of the contents they are about to propose. Older builds count as unreached.
+    public Holders claimants(Collection<Digest> contents) {
+        Set<NodeId> members = new TreeSet<>(others.get());
+        members.add(self);
+        return questions().ask(Transfer.CLAIMS, contents, members, this::timeout);
+    }
+
+    private Duration timeout(NodeId node) {
+        return isVoter(node) ? ContentQuestions.TIMEOUT : READER_TIMEOUT;
+    }
+
+    public boolean isVoter(NodeId node) {
+        return voters.get().contains(node);
+    }
+
+    /// Those of the nodes that answer now.
+    public Set<NodeId> answering(Collection<NodeId> nodes) {
+        return questions().answering(nodes);
+    }
+
+    private ContentQuestions questions() {
+        return new ContentQuestions((node, method, request, timeout) -> {
+            try {
+                return node.equals(self)
+                        ? CompletableFuture.completedFuture(transfer.serve(method, request))
+                        : link.call(node, method, request, timeout);
+            } catch (IOException unreadable) {
+                return CompletableFuture.failedFuture(unreadable);
+            }
+        });
+    }
+
+    /// A reader that does not answer leaves open only whether its own undone versions are gone.
+    public Holders withoutSilentReaders(Holders holders) {
+        SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
+        unreached.retainAll(voters.get());
+        return new Holders(holders.byContent(), unreached);
+    }
+
+    /// Opens a verified copy of a content, from this node or from another one.
+    ///
+    /// @throws IOException if this node's disk fails
+    public Found open(Content.File content) throws IOException {
+        return open(content, () -> store.openVerified(content));
+    }
+
+    /// Like [#open], but opens this node's own copy by [ContentStore#openToSend].
+    public Found openToSend(Content.File content, RelativePath path, boolean verifies) throws IOException {
+        return open(content, () -> store.openToSend(content, path, verifies));
+    }
+
+    /// Whether a node reports a content. This node does not read its own copy for that.
+    public boolean isAnywhere(Content.File content) throws IOException {
+        return store.stands(content.digest())
+                || !holders(List.of(content.digest())).of(content.digest()).isEmpty();
+    }
+
+    @FunctionalInterface
+    private interface OwnCopy {
+        @Nullable
+        OpenContent open() throws IOException;
+    }
+
+    private Found open(Content.File content, OwnCopy copy) throws IOException {
+        long startNanos = System.nanoTime();
+        for (Duration pause = FIRST_PAUSE; ; pause = pause.multipliedBy(2)) {
+            Found found = openNow(content, copy);
+            if (found instanceof Found.Open || System.nanoTime() - startNanos > MOVING.toNanos()) {
+                return found;
+            }
+            LockSupport.parkNanos(pause.toNanos());
+        }
+    }
+
+    private Found openNow(Content.File content, OwnCopy copy) throws IOException {
+        OpenContent own = openOwn(copy);
+        if (own != null) {
+            return new Found.Open(own);
+        }
+        Holders holders = holders(List.of(content.digest()));
+        for (NodeId holder : holders.of(content.digest())) {
+            if (!holder.equals(self)) {
+                OpenContent received = receive(content, holder);
+                if (received != null) {
+                    return new Found.Open(received);
+                }
+            }
+        }
+        return new Found.Nowhere(holders);
+    }
+
+    private static @Nullable OpenContent openOwn(OwnCopy copy) {
+        try {
+            return copy.open();
+        } catch (IOException changedMeanwhile) {
+            return null;
+        }
+    }
+
+    private @Nullable OpenContent receive(Content.File content, NodeId holder) throws IOException {
+        receiving.acquireUninterruptibly();
+        try (Receiver receiver = store.receive(content, transfer.downloads().dataSize(content, holder))) {
+            transfer.downloads().pull(content, holder, receiver);
+            return receiver.finishUnnamed();
+        } catch (IOException failed) {
+            return null;
+        } finally {
+            receiving.release();
+        }
+    }
+
+    /// Copies an undone version into this node's history, from where [Transfer] can pass it on.
+    public void adopt(Content.File content) throws IOException {
+        if (!undoers.isEmpty() && !store.has(content.digest())) {
+            boolean _ =
+                    copyToHistory(content, holders(List.of(content.digest())).of(content.digest()));
+        }
+    }
+
+    /// Copies a content from one of its holders into this node's history.
+    ///
+    /// @return whether the history now holds the content durably
+    public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
+        for (NodeId holder : holders) {
+            try (Receiver receiver =
+                    store.receiveHistory(content, transfer.downloads().dataSize(content, holder))) {
+                transfer.downloads().pull(content, holder, receiver);
+                receiver.finish();
+                return true;
+            } catch (IOException failed) {
+                // Try the next holder.
+            }
+        }
+        return false;
+    }
+}

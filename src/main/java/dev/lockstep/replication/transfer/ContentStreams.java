@@ -1,0 +1,183 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.stream.Stream;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Transfers large contents over separate connections. The receiver sends the digest of the content, then an
+/// offset and a length for each range; the sender replies with the bytes, or closes the connection if it cannot.
+/// The receiver then fetches the remaining ranges by calls, which report the reason. Thread-safe.
+final class ContentStreams {
+    private static final int DIGEST_BYTES = 33;
+    private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES;
+    /// How long calls are used for a peer after a stream to it could not be opened.
+    private static final long AVOIDED_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final Logger log = LoggerFactory.getLogger(ContentStreams.class);
+
+    private final PeerStreamLink link;
+    private final ContentStore store;
+    private final BatchReceiver batches;
+    private final SendPermits permits;
+    private final Map<NodeId, Long> avoidedSinceNanos = new ConcurrentHashMap<>();
+    private final AtomicLong fallbacks = new AtomicLong();
+
+    ContentStreams(PeerStreamLink link, ContentStore store, BatchReceiver batches, SendPermits permits) {
+        this.link = link;
+        this.store = store;
+        this.batches = batches;
+        this.permits = permits;
+    }
+
+    /// @param calls used if the stream cannot be opened or breaks; same peer, same content
+    RangeSource open(NodeId peer, Digest content, RangeSource calls) {
+        Long avoidedSince = avoidedSinceNanos.get(peer);
+        if (avoidedSince != null && System.nanoTime() - avoidedSince < AVOIDED_NANOS) {
+            fallbacks.incrementAndGet();
+            return calls;
+        }
+        try {
+            Stream stream = link.open(peer);
+            avoidedSinceNanos.remove(peer);
+            return new Streaming(stream, content, calls);
+        } catch (IOException unreachable) {
+            avoidedSinceNanos.put(peer, System.nanoTime());
+            noteFallback(peer, unreachable);
+            return calls;
+        }
+    }
+
+    /// How often calls were used because a stream could not be opened or broke.
+    long fallbacks() {
+        return fallbacks.get();
+    }
+
+    private void noteFallback(Object from, IOException cause) {
+        fallbacks.incrementAndGet();
+        log.atDebug()
+                .addKeyValue("from", from)
+                .addKeyValue("cause", cause.toString())
+                .log("fetching a large content by calls instead of a stream");
+    }
+
+    /// Sends the ranges that a peer requests, or receives batches.
+    ///
+    /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
+    void serve(Stream stream) throws IOException {
+        ByteBuffer digest = ByteBuffer.allocate(DIGEST_BYTES);
+        stream.read(digest);
+        if (digest.get(0) == BatchSender.MARK) {
+            batches.serve(stream);
+            return;
+        }
+        Digest wanted = new Digest(Bytes.wrap(digest.array()));
+        permits.begin(wanted);
+        try (OpenContent content = store.openToCompare(wanted);
+                Arena memory = Arena.ofConfined()) {
+            if (content == null) {
+                throw new IOException("content is not here");
+            }
+            ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
+            ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES);
+            while (true) {
+                stream.read(request.clear());
+                long offset = request.flip().getLong();
+                int length = request.getInt();
+                if (offset < 0 || length <= 0 || length > range.capacity() || offset > content.sizeBytes() - length) {
+                    throw new IOException("a part out of bounds");
+                }
+                content.read(range.clear().limit(length), offset);
+                stream.write(range.flip());
+            }
+        } finally {
+            permits.end(wanted);
+        }
+    }
+
+    private final class Streaming implements RangeSource {
+        private final Stream stream;
+        private final Digest content;
+        private final RangeSource calls;
+        private final Arena memory = Arena.ofConfined();
+        private final ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
+        private boolean isBegun;
+        private boolean isBroken;
+        private long tookNanos;
+
+        private Streaming(Stream stream, Digest content, RangeSource calls) {
+            this.stream = stream;
+            this.content = content;
+            this.calls = calls;
+        }
+
+        @Override
+        public Answer ask(long offset, int length) {
+            if (isBroken) {
+                return calls.ask(offset, length);
+            }
+            ByteBuffer request = ByteBuffer.allocate(DIGEST_BYTES + REQUEST_BYTES);
+            if (!isBegun) {
+                request.put(content.bytes().buffer());
+                isBegun = true;
+            }
+            try {
+                stream.write(request.putLong(offset).putInt(length).flip());
+            } catch (IOException failed) {
+                fallBack(failed);
+            }
+            return new Answer() {
+                @Override
+                public ByteBuffer take() throws IOException {
+                    long beganNanos = System.nanoTime();
+                    ByteBuffer bytes = Streaming.this.take(offset, length);
+                    tookNanos = System.nanoTime() - beganNanos;
+                    return bytes;
+                }
+
+                // A read cannot be limited, so the one before is judged.
+                @Override
+                public boolean arrivesWithin(Duration time) {
+                    long lastNanos = tookNanos;
+                    tookNanos = 0;
+                    return lastNanos < time.toNanos();
+                }
+            };
+        }
+
+        private ByteBuffer take(long offset, int length) throws IOException {
+            if (!isBroken) {
+                try {
+                    stream.read(range.clear().limit(length));
+                    return range.flip();
+                } catch (IOException failed) {
+                    fallBack(failed);
+                }
+            }
+            return calls.ask(offset, length).take();
+        }
+
+        private void fallBack(IOException cause) {
+            isBroken = true;
+            stream.close();
+            noteFallback(content, cause);
+        }
+
+        @Override
+        public void close() {
+            stream.close();
+            memory.close();
+            calls.close();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.content.Receiver;
+import dev.lockstep.disk.content.chunks.Chunk;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the chunks of a wanted content that a local file already contains, usually the previous revision. Used by
+/// one thread at a time.
+final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
+    /// In larger files only chunks at an unchanged offset are found, because the table of all chunks would take too
+    /// much memory.
+    private static final long SEARCHED_BYTES_MAX = 32L << 30;
+
+    private final OpenContent own;
+    private final long sizeBytes;
+    private final Wanted wanted;
+    private final Deque<Chunk> ahead = new ArrayDeque<>();
+    /// Offset in the local file minus offset in the wanted content, at the last chunk that was found.
+    private long shift;
+    /// Offsets of the chunks that were found unmoved, and not written yet.
+    private final Set<Long> unmoved = new HashSet<>();
+
+    /// Of the local file. Unmoved chunks are read from it, so that the digest covers the bytes that stay.
+    private @Nullable OpenContent copy;
+
+    private boolean isLost;
+    private boolean isUsable = true;
+    private @Nullable Map<Chunk, Long> places;
+
+    /// Lists the chunks of the wanted content.
+    @FunctionalInterface
+    interface Wanted {
+        /// @return at least one chunk, the first of which begins at `from`
+        List<Chunk> chunks(long from) throws IOException;
+    }
+
+    /// @param sizeBytes of the wanted content
+    DeltaFetch(OpenContent own, long sizeBytes, Wanted wanted) {
+        this.own = own;
+        this.sizeBytes = sizeBytes;
+        this.wanted = wanted;
+    }
+
+    /// @param own the bytes of the chunk, null if the local file does not contain them
+    record Found(int length, @Nullable Bytes own) {}
+
+    static Found absent(long from, long sizeBytes) {
+        return new Found((int) Math.min(Chunk.LENGTH_MAX, sizeBytes - from), null);
+    }
+
+    /// Searches for the chunk that begins at `from`. Must be called for each chunk in order.
+    @Override
+    public Found next(long from) {
+        try {
+            return isUsable ? find(from) : absent(from, sizeBytes);
+        } catch (IOException unusable) {
+            // The local file is being written, or the peer cannot list the chunks: fetch the rest.
+            isUsable = false;
+            return absent(from, sizeBytes);
+        }
+    }
+
+    private Found find(long from) throws IOException {
+        if (ahead.isEmpty()) {
+            ahead.addAll(wanted.chunks(from));
+        }
+        Chunk chunk = ahead.removeFirst();
+        Bytes bytes = read(chunk, from + shift, from);
+        if (bytes == null && isLost) {
+            // Two chunks in a row do not match, so bytes were probably inserted or removed: search at all offsets.
+            Long place = places().get(chunk);
+            if (place != null) {
+                bytes = read(chunk, place, from);
+                shift = place - from;
+            }
+        }
+        isLost = bytes == null;
+        if (bytes != null && shift == 0) {
+            unmoved.add(from);
+        }
+        return new Found(chunk.length(), bytes);
+    }
+
+    /// Passes the next chunk to the receiver. If one of the first chunks is unmoved, most others are, too: then the
+    /// receiver starts with a copy of the local file, and writes only the differences.
+    @Override
+    public void write(ByteBuffer chunk, Receiver receiver) throws IOException {
+        if (receiver.received() == 0 && !unmoved.isEmpty() && own.sizeBytes() <= 2 * sizeBytes) {
+            unmoved.clear();
+            try {
+                copy = receiver.beginWith(own);
+            } catch (IOException changed) {
+                // Every chunk is written.
+            }
+        }
+        if (unmoved.remove(receiver.received()) && copy != null) {
+            receiver.keep(chunk);
+        } else {
+            receiver.write(chunk);
+        }
+    }
+
+    private @Nullable Bytes read(Chunk chunk, long at, long from) throws IOException {
+        if (at < 0 || at + chunk.length() > own.sizeBytes()) {
+            return null;
+        }
+        ByteBuffer target = ByteBuffer.allocate(chunk.length());
+        (at == from && copy != null ? copy : own).read(target, at);
+        Bytes bytes = Bytes.wrap(target.array());
+        return chunk.is(bytes) ? bytes : null;
+    }
+
+    private Map<Chunk, Long> places() throws IOException {
+        if (places == null) {
+            places = new HashMap<>();
+            long at = 0;
+            for (Chunk chunk : Chunk.cut(own, 0, own.sizeBytes() > SEARCHED_BYTES_MAX ? 0 : own.sizeBytes())) {
+                places.putIfAbsent(chunk, at);
+                at += chunk.length();
+            }
+        }
+        return places;
+    }
+
+    @Override
+    public void close() {
+        own.close();
+    }
+}

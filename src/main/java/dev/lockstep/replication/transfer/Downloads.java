@@ -1,0 +1,325 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.Receiver;
+import dev.lockstep.disk.content.chunks.Chunk;
+import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.disk.content.space.Reservations;
+import dev.lockstep.disk.content.space.WriteRefused;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Fetches each content once at a time, from the first source that works, and only the bytes that this node lacks: it
+/// resumes a partial download, appends to a file that has grown, or makes a [DeltaFetch]. Thread-safe.
+final class Downloads {
+    private final PeerLink link;
+    private final PeerLines lines;
+    private final ContentStore store;
+    private final SourceChoice sources;
+    private final Pulls pulls;
+    private final Executor workers;
+    private final Map<Digest, CompletableFuture<Void>> underWay;
+    /// The large or slow contents among those under way.
+    private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
+
+    /// @param underWay shared with the [BatchReceiver], so that no content arrives in both ways at once
+    Downloads(
+            Transfer.Reach reach,
+            ContentStore store,
+            SourceChoice sources,
+            Pulls pulls,
+            Executor workers,
+            Map<Digest, CompletableFuture<Void>> underWay) {
+        this.link = reach.link();
+        this.lines = reach.lines();
+        this.store = store;
+        this.sources = sources;
+        this.pulls = pulls;
+        this.workers = workers;
+        this.underWay = underWay;
+    }
+
+    /// @return completes once the content is staged durably
+    CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
+        if (before != null) {
+            return before;
+        }
+        var _ = CompletableFuture.runAsync(() -> pullFromAny(content, path, holders), workers)
+                .whenComplete((_, failure) -> {
+                    underWay.remove(content.digest());
+                    boolean _ = failure == null ? done.complete(null) : done.completeExceptionally(failure);
+                });
+        return done;
+    }
+
+    CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents, List<NodeId> holders) {
+        return CompletableFuture.supplyAsync(() -> pullTogether(contents, holders), workers);
+    }
+
+    private Map<Digest, Bytes> pullTogether(List<Content.File> contents, List<NodeId> holders) {
+        Map<Digest, Bytes> found = new HashMap<>();
+        for (NodeId source : sources.ranked(holders)) {
+            List<Content.File> lacking = contents.stream()
+                    .filter(one -> !found.containsKey(one.digest()))
+                    .toList();
+            try {
+                if (!lacking.isEmpty()) {
+                    pulls.pullTogether(source, lacking, found);
+                }
+            } catch (IOException unreachable) {
+                lines.to(source).markSlow();
+            }
+        }
+        return found;
+    }
+
+    List<Receiving> receiving() {
+        return List.copyOf(receiving.values());
+    }
+
+    private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
+        try {
+            try (Pulls.Permit _ = pulls.permit(content)) {
+                if (store.syncIfStaged(content.digest())) {
+                    return;
+                }
+                store.refused().requireDue(content.digest());
+                if ((path.isPresent() && stageGrown(content, path.get(), sources.ranked(holders)))
+                        || stageOwn(content)) {
+                    return;
+                }
+            }
+            try {
+                pullFromFirst(content, path, new ArrayDeque<>(sources.of(content, path, holders)));
+            } catch (WriteRefused own) {
+                throw own;
+            } catch (IOException nowhere) {
+                // A reader may have the last copy.
+                NodeId reader = sources.readerWith(content).orElseThrow(() -> nowhere);
+                pullFromFirst(content, path, new ArrayDeque<>(List.of(reader)));
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new UncheckedIOException(new IOException("stopping", stopping));
+        } finally {
+            receiving.remove(content.digest());
+        }
+    }
+
+    /// Ends a pull, because another source is likely to be faster.
+    private static final class Overtaken extends IOException {
+        private final transient NodeId by;
+
+        private Overtaken(NodeId by) {
+            super(by + " is faster");
+            this.by = by;
+        }
+    }
+
+    private void pullFromFirst(Content.File content, Optional<RelativePath> path, Deque<NodeId> order)
+            throws IOException {
+        IOException last = new IOException("no peer to fetch from");
+        Set<NodeId> left = new HashSet<>();
+        while (!order.isEmpty()) {
+            NodeId source = order.removeFirst();
+            // Each source is left once at most, so the last one is kept.
+            Pulls.Hedge hedge = left.contains(source) ? Pulls.Hedge.NONE : isLate -> review(source, content, isLate);
+            try (Pulls.Permit _ = pulls.permit(content, source)) {
+                pullFrom(new Pull(source, content, path, hedge));
+                return;
+            } catch (Overtaken slow) {
+                left.add(source);
+                order.remove(slow.by);
+                order.addFirst(source);
+                order.addFirst(slow.by);
+            } catch (IOException failure) {
+                // A later source may know that the content has holes.
+                last = last instanceof WriteRefused ? last : failure;
+            }
+        }
+        throw last;
+    }
+
+    private void review(NodeId source, Content.File content, boolean isLate) throws Overtaken {
+        Optional<NodeId> better = sources.betterThan(source, content, isLate);
+        if (better.isPresent()) {
+            PeerLine line = lines.to(source);
+            if (!line.isFar() || line.contents().isStalled()) {
+                line.markSlow();
+            }
+            throw new Overtaken(better.get());
+        }
+    }
+
+    /// One attempt to get a content from one source.
+    private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
+
+    /// Fetches only the new end of a file that has grown.
+    private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
+        if (store.growing().has(content, path)) {
+            // The folder needs it whole: its file cannot be appended to.
+            return false;
+        }
+        return store.stageGrown(content, path)
+                || peers.stream()
+                        .anyMatch(source -> store.growing()
+                                .stage(
+                                        content,
+                                        path,
+                                        (from, to, sink) -> pulls.pull(
+                                                new Pulls.Range(source, content, from, to),
+                                                at -> DeltaFetch.absent(at, to),
+                                                sink,
+                                                Pulls.Hedge.NONE)));
+    }
+
+    private void pullFrom(Pull pull) throws IOException {
+        NodeId source = pull.source();
+        Content.File content = pull.content();
+        Optional<RelativePath> path = pull.path();
+        try (Receiver resumed = store.resume(content, dataSize(content, source))) {
+            if (resumed != null) {
+                complete(resumed, pull, chunksOf(content));
+                return;
+            }
+        } catch (Receiver.OtherContent damaged) {
+            // The first bytes were wrong, and are removed: fetch the whole content.
+        }
+        OpenContent before =
+                path.isPresent() && content.sizeBytes() >= Transfer.REUSED_BYTES_MIN ? before(path.get()) : null;
+        if (before != null) {
+            try (DeltaFetch own = new DeltaFetch(before, content.sizeBytes(), from -> cut(source, content, from))) {
+                stageFrom(pull, own);
+                return;
+            } catch (Receiver.OtherContent sameSums) {
+                // Two different chunks had the same checksum: fetch the whole content.
+            }
+        }
+        stageFrom(pull, chunksOf(content));
+    }
+
+    /// Asks a peer how much room a content needs. Older builds do not say.
+    Reservations.DataSize dataSize(Content.File content, NodeId source) {
+        return () -> {
+            try {
+                return Long.parseLong(Transfer.await(
+                                link.call(
+                                        source, Transfer.DATA, content.digest().bytes(), Transfer.STAGE_TIMEOUT),
+                                Transfer.STAGE_TIMEOUT)
+                        .toUtf8());
+            } catch (IOException | NumberFormatException unknown) {
+                return content.sizeBytes();
+            }
+        };
+    }
+
+    private @Nullable OpenContent before(RelativePath path) {
+        try {
+            return store.inFolder().openAt(path);
+        } catch (IOException unreadable) {
+            return null;
+        }
+    }
+
+    private void stageFrom(Pull pull, Pulls.Chunks chunks) throws IOException {
+        try (Receiver receiver = store.receive(pull.content(), dataSize(pull.content(), pull.source()))) {
+            complete(receiver, pull, chunks);
+        }
+    }
+
+    private void complete(Receiver receiver, Pull pull, Pulls.Chunks chunks) throws IOException {
+        Content.File content = pull.content();
+        long from = receiver.received();
+        long beganNanos = System.nanoTime();
+        OpenContent.Sink sink = bytes -> {
+            chunks.write(bytes, receiver);
+            long millis = 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            if (content.sizeBytes() > Transfer.LARGE_BYTES || millis > 1000) {
+                long rate = 1000 * (receiver.received() - from) / millis;
+                receiving.put(
+                        content.digest(),
+                        new Receiving(content, pull.path(), receiver.received(), pull.source(), rate));
+            }
+        };
+        pulls.pull(new Pulls.Range(pull.source(), content, from, content.sizeBytes()), chunks, sink, pull.hedge());
+        receiver.finish();
+    }
+
+    private List<Chunk> cut(NodeId source, Content.File content, long from) throws IOException {
+        Bytes request = Messages.encode(Wire.Cut.newBuilder()
+                .setDigest(Messages.share(content.digest().bytes()))
+                .setOffset(from)
+                .build());
+        Wire.CutAnswer answer = Messages.decode(
+                Wire.CutAnswer.parser(),
+                Transfer.await(link.call(source, Transfer.CUT, request, Transfer.SILENCE_MAX)));
+        List<Chunk> chunks = new ArrayList<>();
+        for (int i = 0; i < answer.getLengthsCount(); i++) {
+            int length = answer.getLengths(i);
+            if (length <= 0 || length > Chunk.LENGTH_MAX) {
+                throw new IOException("a part out of bounds from " + source);
+            }
+            chunks.add(new Chunk(length, answer.getSums(i)));
+        }
+        if (chunks.isEmpty()) {
+            throw new IOException("no parts from " + source);
+        }
+        return chunks;
+    }
+
+    /// Copies a content that this node already has, such as an older revision or the original of a copied file.
+    private boolean stageOwn(Content.File content) throws WriteRefused {
+        try {
+            if (!store.has(content.digest())) {
+                return false;
+            }
+            store.stagePrivately(content);
+            return true;
+        } catch (WriteRefused own) {
+            throw own;
+        } catch (IOException notAsItShould) {
+            return false;
+        }
+    }
+
+    /// Fetches a content from a peer into the receiver. The caller finishes the receiver, which verifies the
+    /// content.
+    void pull(Content.File content, NodeId source, Receiver receiver) throws IOException {
+        pulls.pull(
+                new Pulls.Range(source, content, 0, content.sizeBytes()),
+                chunksOf(content),
+                receiver::write,
+                Pulls.Hedge.NONE);
+    }
+
+    private static Pulls.Chunks chunksOf(Content.File content) {
+        return from -> DeltaFetch.absent(from, content.sizeBytes());
+    }
+}

@@ -1,0 +1,301 @@
+package dev.lockstep.replication.transfer;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.disk.content.Receiver;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Fetches bytes from one peer at a time. From a near peer they come in large ranges, for large contents over a stream.
+/// From a far one they come in ranges that fit its line, and at its pace. Thread-safe; calls block.
+final class Pulls {
+    /// After so long another source is considered.
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /// The pause before the next search for a better source doubles up to this many seconds.
+    private static final int SEARCH_EVERY_MAX = 64;
+
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+    private static final int WINDOW_RANGES = 4;
+    /// Ranges of near peers in memory at once. Large contents have a separate limit, so that small ones do not wait
+    /// for them.
+    private static final int RANGES_MAX = 16;
+
+    private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
+
+    private final PeerLink link;
+    private final PeerLines lines;
+    private final ContentStreams streams;
+    private final Semaphore ranges = new Semaphore(RANGES_MAX, true);
+    private final Semaphore largeRanges = new Semaphore(LARGE_RANGES_MAX, true);
+    private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
+    private final AtomicLong receivedBytes = new AtomicLong();
+
+    Pulls(PeerLink link, PeerLines lines, ContentStreams streams) {
+        this.link = link;
+        this.lines = lines;
+        this.streams = streams;
+    }
+
+    /// Splits a content into the chunks in which it is received. Chunks without local bytes are fetched.
+    @FunctionalInterface
+    interface Chunks {
+        DeltaFetch.Found next(long from);
+
+        default void write(ByteBuffer chunk, Receiver receiver) throws IOException {
+            receiver.write(chunk);
+        }
+    }
+
+    /// Decides whether a pull stays with its source.
+    @FunctionalInterface
+    interface Hedge {
+        Hedge NONE = _ -> {};
+
+        /// @param isLate whether the source has let the pull wait for a second
+        /// @throws IOException to end the pull
+        void review(boolean isLate) throws IOException;
+    }
+
+    /// The bytes of a content from `from` to before `to`, at a peer.
+    record Range(NodeId source, Content.File content, long from, long to) {}
+
+    /// The right to work on one content.
+    interface Permit extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /// Waits for the right to copy a content on this node, or to fetch it from a near peer.
+    Permit permit(Content.File content) {
+        return permit(
+                content.sizeBytes() > Transfer.LARGE_BYTES ? largeRanges : ranges,
+                Math.clamp(Math.ceilDiv(content.sizeBytes(), Transfer.RANGE_BYTES), 1, WINDOW_RANGES));
+    }
+
+    /// Each far peer has places of its own, so that a thin line holds up no other.
+    Permit permit(Content.File content, NodeId source) {
+        return lines.to(source).isFar() ? permit(queue(source).places(), 1) : permit(content);
+    }
+
+    private static Permit permit(Semaphore places, int count) {
+        places.acquireUninterruptibly(count);
+        return () -> places.release(count);
+    }
+
+    private FetchQueue queue(NodeId source) {
+        return queues.computeIfAbsent(
+                source, _ -> new FetchQueue(lines.to(source).contents(), lines.receiving()));
+    }
+
+    /// Of all pulls since the start.
+    long receivedBytes() {
+        return receivedBytes.get();
+    }
+
+    private record Asked(RangeSource.Answer answer, int bytes) {}
+
+    void pull(Range range, Chunks chunks, OpenContent.Sink sink, Hedge hedge) throws IOException {
+        PeerLine line = lines.to(range.source());
+        boolean isFar = line.isFar();
+        Deque<Asked> ahead = new ArrayDeque<>();
+        Reviews reviews = new Reviews(hedge);
+        long asked = range.from();
+        long chunkEnd = asked;
+        long received = asked;
+        try (RangeSource carrier = isFar ? new Paced(range) : nearCarrier(range)) {
+            while (received < range.to()) {
+                while (asked < range.to()
+                        && (isFar ? asked - received < line.contents().bytes() : ahead.size() < WINDOW_RANGES)) {
+                    Bytes own = null;
+                    if (asked == chunkEnd) {
+                        DeltaFetch.Found chunk = chunks.next(asked);
+                        chunkEnd += chunk.length();
+                        own = chunk.own();
+                    }
+                    int length = (int) Math.min(
+                            chunkEnd - asked,
+                            isFar && own == null ? line.contents().partBytes() : Integer.MAX_VALUE);
+                    ahead.addLast(new Asked(own != null ? own::buffer : carrier.ask(asked, length), length));
+                    asked += length;
+                }
+                received += write(ahead.removeFirst(), reviews, sink);
+            }
+        }
+    }
+
+    private int write(Asked asked, Reviews reviews, OpenContent.Sink sink) throws IOException {
+        reviews.review(false);
+        while (!asked.answer().arrivesWithin(PATIENCE)) {
+            reviews.review(true);
+        }
+        ByteBuffer bytes = asked.answer().take();
+        if (bytes.remaining() != asked.bytes()) {
+            throw new IOException("a part of another length than was asked for");
+        }
+        receivedBytes.addAndGet(asked.bytes());
+        sink.write(bytes);
+        letOthersRun();
+        return asked.bytes();
+    }
+
+    /// Calls the hedge of one pull with an exponential backoff.
+    private static final class Reviews {
+        private final Hedge hedge;
+        private long lastNanos = System.nanoTime();
+        private long seconds = 1;
+        private boolean wasLate;
+
+        private Reviews(Hedge hedge) {
+            this.hedge = hedge;
+        }
+
+        private void review(boolean isLate) throws IOException {
+            seconds = isLate && !wasLate ? 0 : seconds;
+            wasLate = isLate;
+            if (System.nanoTime() - lastNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
+                hedge.review(isLate);
+                lastNanos = System.nanoTime();
+                seconds = Math.clamp(2 * seconds, 1, SEARCH_EVERY_MAX);
+            }
+        }
+    }
+
+    /// Fast transfers may never block, and a virtual thread that does not block keeps other ones from running.
+    @SuppressWarnings("ThreadPriorityCheck")
+    private static void letOthersRun() {
+        Thread.yield();
+    }
+
+    private RangeSource nearCarrier(Range range) {
+        RangeSource byCalls = (offset, length) -> new Called(fetch(range, offset, length), () -> {});
+        return range.to() - range.from() > Transfer.LARGE_BYTES && takesStreams(range.source())
+                ? streams.open(range.source(), range.content().digest(), byCalls)
+                : byCalls;
+    }
+
+    /// Older builds do not support streams.
+    private boolean takesStreams(NodeId source) {
+        try {
+            Bytes _ = Transfer.await(link.call(source, Transfer.STREAMS, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT);
+            return true;
+        } catch (IOException no) {
+            return false;
+        }
+    }
+
+    private CompletableFuture<Bytes> fetch(Range range, long offset, int length) {
+        Bytes request = Messages.encode(Wire.Fetch.newBuilder()
+                .setDigest(Messages.share(range.content().digest().bytes()))
+                .setOffset(offset)
+                .setLength(length)
+                .build());
+        return link.call(range.source(), Transfer.FETCH, request, Transfer.SILENCE_MAX);
+    }
+
+    /// @param taken called when the bytes are taken
+    private record Called(CompletableFuture<Bytes> call, Runnable taken) implements RangeSource.Answer {
+        @Override
+        public ByteBuffer take() throws IOException {
+            ByteBuffer bytes = Transfer.await(call).buffer();
+            taken.run();
+            return bytes;
+        }
+
+        @Override
+        public boolean arrivesWithin(Duration time) throws IOException {
+            try {
+                Bytes _ = Transfer.await(call, time);
+                return true;
+            } catch (IOException failed) {
+                if (failed.getCause() instanceof TimeoutException) {
+                    return false;
+                }
+                throw failed;
+            }
+        }
+    }
+
+    private final class Paced implements RangeSource {
+        private final Range range;
+        private final FetchQueue.Rank rank;
+        private final Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
+
+        private Paced(Range range) {
+            this.range = range;
+            this.rank = queue(range.source()).rank(range.to() - range.from());
+        }
+
+        @Override
+        public Answer ask(long offset, int length) {
+            FetchQueue.Ticket ticket = queue(range.source()).add(rank, length, () -> fetch(range, offset, length));
+            open.addLast(ticket);
+            return new Called(ticket.answer(), () -> open.removeFirst().close());
+        }
+
+        @Override
+        public void close() {
+            open.reversed().forEach(FetchQueue.Ticket::close);
+        }
+    }
+
+    /// Fetches small contents: in one call from a near peer, in calls that fit its line from a far one.
+    ///
+    /// @param found receives those that the peer has
+    void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
+        PeerLine line = lines.to(source);
+        if (!line.isFar()) {
+            take(together(source, contents), found);
+            return;
+        }
+        Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
+        try {
+            for (int from = 0, to = 0; from < contents.size(); from = to) {
+                int bytes = 0;
+                while (to < contents.size() && bytes < line.contents().partBytes()) {
+                    bytes += Math.toIntExact(contents.get(to++).sizeBytes());
+                }
+                List<Content.File> some = contents.subList(from, to);
+                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, some)));
+            }
+            while (!open.isEmpty()) {
+                take(open.getFirst().answer(), found);
+                open.removeFirst().close();
+            }
+        } finally {
+            open.reversed().forEach(FetchQueue.Ticket::close);
+        }
+    }
+
+    private CompletableFuture<Bytes> together(NodeId source, List<Content.File> contents) {
+        List<Digest> digests = contents.stream().map(Content.File::digest).toList();
+        return link.call(source, Transfer.TOGETHER, Transfer.some(digests), ASK_TIMEOUT);
+    }
+
+    private void take(CompletableFuture<Bytes> answer, Map<Digest, Bytes> found) throws IOException {
+        for (ByteString content :
+                Messages.decode(Wire.Together.parser(), Transfer.await(answer)).getContentsList()) {
+            Bytes bytes = Messages.copy(content);
+            found.put(Digest.of(bytes), bytes);
+            receivedBytes.addAndGet(bytes.size());
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.lockstep.replication.transfer;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.disk.content.space.WriteRefused;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/// Asks a peer to fetch a content and to make it durable.
+///
+/// @param origin a node that has the content
+record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+    /// Repeats the call until the content is durable there, or the call fails.
+    ///
+    /// @param rates receives the rate at which the peer gets bytes from a far origin, in bytes a second
+    void sendTo(NodeId peer, LongConsumer rates) throws IOException {
+        Bytes request = Messages.encode(Transfer.stage(content, path)
+                .setOrigin(origin.value())
+                .setReadsRefusal(true)
+                .build());
+        Wire.StageAnswer answer;
+        do {
+            answer = Messages.decode(
+                    Wire.StageAnswer.parser(), Transfer.await(link.call(peer, Transfer.STAGE, request, SILENCE_MAX)));
+            if (!answer.getRefusal().isEmpty()) {
+                throw new WriteRefused(answer.getRefusal());
+            }
+            if (answer.getBytesPerSecond() > 0) {
+                rates.accept(answer.getBytesPerSecond());
+            }
+        } while (!answer.getIsDurable());
+    }
+}

@@ -1,0 +1,519 @@
+package dev.lockstep.replication.watch;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.DirectoryHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Inotify;
+import dev.lockstep.disk.folder.Inotify.Event;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.metadata.DirectoryItem;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.replication.watch.Hint.Cause;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches a whole folder by inotify(7). One thread reads and decodes the events; it never hashes files or waits
+/// for the sink.
+///
+/// An event about a directory contains only the changed name. When the event is read, that name may belong to
+/// another directory or to none. So the watcher always watches the directory that has the name now, with
+/// everything below it. It adds the watch before it lists the directory, so that no new entry is missed. The two
+/// events of a rename are paired by their cookie; if one stays alone for a few milliseconds, the entry was moved
+/// into or out of the folder. After a read error, the watcher starts again and has the whole folder compared.
+public final class InotifyWatcher implements FolderWatch {
+    static final String NO_WATCHES = "no inotify watches left: raise fs.inotify.max_user_watches (sysctl)";
+
+    private static final int NO_WATCH = -2;
+    private static final long PAIRING_NANOS = 4_000_000;
+    private static final long RETRY_NANOS = 60_000_000_000L;
+    private static final int CLOSE_MILLIS_MAX = 2_000;
+    private static final Logger log = LoggerFactory.getLogger(InotifyWatcher.class);
+
+    private final NativeFolderRoot root;
+    private final Path barrier;
+    private final Echo echo;
+    private final Consumer<Hint> sink;
+    private final Thread reader;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Map<String, CompletableFuture<Void>> drains = new ConcurrentHashMap<>();
+    private final AtomicLong drainCount = new AtomicLong();
+    private final Map<Integer, RelativePath> halves = new LinkedHashMap<>();
+    /// Directories that a scan has listed although they were not watched.
+    private final Set<RelativePath> unwatched = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable String degraded;
+    private volatile int directories;
+    private volatile Attached at;
+    /// Whether the reader has events that the sink lacks.
+    private volatile boolean hasEvents;
+
+    /// The file of the last event, if that moved it into the folder.
+    private @Nullable RelativePath movedIn;
+
+    private final Flood flood = new Flood();
+    /// The directories that were watched, with everything below them, while later events were still queued.
+    private final RecentPaths recent = new RecentPaths();
+    /// When the kernel's queue was last found empty.
+    private long emptyNanos = System.nanoTime();
+    private long retryAtNanos;
+    private long restartedNanos = System.nanoTime() - RETRY_NANOS;
+
+    /// An inotify instance and its watches.
+    private record Attached(Inotify inotify, WatchTree tree, int barrierWatch, int stagedWatch) {}
+
+    /// @param barrier a private directory for [#drain], outside the folder
+    /// @param sink    called by the reader thread; must not block
+    /// @throws FolderException if the kernel has no inotify instance left, or no watch even for the root
+    public InotifyWatcher(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink) throws FolderException {
+        this.echo = echo;
+        this.root = root;
+        this.barrier = barrier;
+        this.sink = sink;
+        this.at = attach(root, barrier, echo);
+        this.reader = Thread.ofPlatform().name("inotify").daemon(true).unstarted(this::run);
+    }
+
+    private static Attached attach(NativeFolderRoot root, Path barrier, Echo echo) throws FolderException {
+        Inotify inotify = Inotify.open();
+        try (DirectoryHandle top = root.openDirectory(RelativePath.ROOT)) {
+            WatchTree tree = new WatchTree(inotify.addWatch(top));
+            return new Attached(inotify, tree, inotify.addWatch(barrier), watchStaged(inotify, echo));
+        } catch (FolderException refused) {
+            inotify.close();
+            throw refused;
+        }
+    }
+
+    /// Without this watch, placed and removed files are compared once.
+    private static int watchStaged(Inotify inotify, Echo echo) {
+        try {
+            return inotify.watchRenames(echo.staged());
+        } catch (FolderException refused) {
+            return NO_WATCH;
+        }
+    }
+
+    /// Watches every existing directory, then starts reporting. Every change after the return is reported.
+    @Override
+    public void start() {
+        watchBelow(RelativePath.ROOT);
+        reader.start();
+    }
+
+    @Override
+    public WatchState state() {
+        int missing = unwatched.size();
+        boolean isOnlyMissing = degraded == null && missing > 0;
+        return new WatchState(directories, isOnlyMissing ? "directories that are not watched: " + missing : degraded);
+    }
+
+    /// The next [#drain] adds the watch, unless the events about a new directory have added it by then.
+    @Override
+    public synchronized void listed(RelativePath directory) {
+        if (!isClosed() && !isWatched(directory)) {
+            unwatched.add(directory);
+        }
+    }
+
+    @Override
+    public synchronized boolean watchEmpty(RelativePath directory) {
+        if (isClosed() || degraded != null) {
+            return false;
+        }
+        try (DirectoryHandle handle = root.openDirectory(directory)) {
+            // The reader gives the watch its path with the event of the new directory, which is ahead of those in it.
+            int _ = at.inotify().addWatch(handle);
+            return handle.list().isEmpty();
+        } catch (FolderException refused) {
+            return false;
+        }
+    }
+
+    private boolean isWatched(RelativePath directory) {
+        try (DirectoryHandle handle = root.openDirectory(directory)) {
+            return directory.equals(at.tree().path(at.inotify().addWatch(handle)));
+        } catch (FolderException gone) {
+            return true;
+        }
+    }
+
+    /// Waits for the events that the kernel has queued before the call.
+    ///
+    /// @return completes once the sink has received all of them
+    @Override
+    public CompletableFuture<Void> drain() {
+        if (isIdle()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String name = "drain-" + drainCount.incrementAndGet();
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        drains.put(name, drained);
+        try {
+            // It may exist: an earlier run was killed between these two lines.
+            Path cookie = Files.write(barrier.resolve(name), new byte[0]);
+            Files.delete(cookie);
+        } catch (IOException failure) {
+            drains.remove(name);
+            drained.completeExceptionally(failure);
+        }
+        return drained;
+    }
+
+    /// The kernel is asked first: an event that has left its queue by then has set the flag.
+    private synchronized boolean isIdle() {
+        return !isClosed() && unwatched.isEmpty() && at.inotify().isEmpty() && !hasEvents;
+    }
+
+    // --- reading ---
+
+    private void run() {
+        noteIfEmpty();
+        while (!isClosed()) {
+            try {
+                List<Event> events = at.inotify().read(waitNanos(), () -> hasEvents = true);
+                List<Hint> hints = new ArrayList<>();
+                recent.forgetBefore(emptyNanos, System.nanoTime());
+                events.forEach(event -> take(event, hints));
+                if (events.isEmpty()) {
+                    crossedBorder(hints);
+                }
+                hints.forEach(sink);
+                hasEvents = !halves.isEmpty() || at.tree().isAnyAdrift();
+                directories = at.tree().size();
+                retryIfDegraded();
+                noteIfEmpty();
+                pauseInFlood(events.size(), hints);
+            } catch (FolderException | RuntimeException failure) {
+                if (!isClosed()) {
+                    log.atError().setCause(failure).log("watching the folder failed; restarting the watch");
+                    degrade("reading events failed: " + failure.getMessage());
+                    restart();
+                }
+            }
+        }
+    }
+
+    private void noteIfEmpty() {
+        long nowNanos = System.nanoTime();
+        if (recent.isAnySince(emptyNanos) && halves.isEmpty() && at.inotify().isEmpty()) {
+            emptyNanos = nowNanos;
+        }
+    }
+
+    private void pauseInFlood(int events, List<Hint> hints) {
+        long pauseNanos = flood.pauseNanos(events, hints, System.nanoTime());
+        if (pauseNanos > 0 && events < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
+            LockSupport.parkNanos(pauseNanos);
+        }
+        flood.resumed(System.nanoTime());
+    }
+
+    private boolean isClosed() {
+        return closing.getCount() == 0;
+    }
+
+    /// The first restart is immediate, repeated ones are delayed. Meanwhile, comparing the folder finds the
+    /// changes.
+    private void restart() {
+        try {
+            long sinceNanos = System.nanoTime() - restartedNanos;
+            if (sinceNanos < RETRY_NANOS && closing.await(RETRY_NANOS - sinceNanos, TimeUnit.NANOSECONDS)) {
+                return;
+            }
+            restartedNanos = System.nanoTime();
+            attachAgain();
+            halves.clear();
+            degraded = null;
+            watchBelow(RelativePath.ROOT);
+        } catch (FolderException refused) {
+            degrade("watching cannot begin anew: " + refused.getMessage());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        reportAll(new Hint.Unwatched());
+    }
+
+    /// @param everything a hint that covers the changes of all pending [#drain] calls
+    private void reportAll(Hint everything) {
+        List<String> waiting = List.copyOf(drains.keySet());
+        sink.accept(everything);
+        waiting.forEach(name -> complete(drains.remove(name)));
+    }
+
+    private synchronized void attachAgain() throws FolderException {
+        Attached fresh = attach(root, barrier, echo);
+        at.inotify().close();
+        at = fresh;
+    }
+
+    private synchronized void wake() {
+        at.inotify().wake();
+    }
+
+    private static void complete(@Nullable CompletableFuture<Void> drain) {
+        if (drain != null) {
+            drain.complete(null);
+        }
+    }
+
+    private long waitNanos() {
+        if (!halves.isEmpty() || at.tree().isAnyAdrift()) {
+            return PAIRING_NANOS;
+        }
+        return degraded == null ? 0 : RETRY_NANOS;
+    }
+
+    private void retryIfDegraded() {
+        if (degraded != null && System.nanoTime() - retryAtNanos > 0) {
+            degraded = null;
+            watchBelow(RelativePath.ROOT);
+            sink.accept(new Hint.Unwatched());
+        }
+    }
+
+    private void take(Event event, List<Hint> hints) {
+        if (event.is(Inotify.OVERFLOW)) {
+            watchBelow(RelativePath.ROOT);
+            reportAll(new Hint.EverythingDirty("the kernel's event queue overflowed"));
+        } else if (event.is(Inotify.MOUNTS)) {
+            if (root.disks().haveChanged()) {
+                watchBelow(RelativePath.ROOT);
+                hints.add(new Hint.Unwatched());
+            }
+        } else if (event.watch() == at.barrierWatch()) {
+            if (event.is(Inotify.DELETE)) {
+                drained(event, hints);
+            }
+        } else if (event.watch() == at.stagedWatch()) {
+            if (event.is(Inotify.MOVED_FROM)) {
+                echo.left(new Name(event.name()), event.cookie());
+            } else if (event.is(Inotify.MOVED_TO) && echo.isRemoval(new Name(event.name()))) {
+                halves.remove(event.cookie());
+            }
+        } else if (event.is(Inotify.IGNORED)) {
+            at.tree().dropped(event.watch());
+        } else if (event.name().size() == 0) {
+            ofDirectoryItself(event, hints);
+        } else {
+            RelativePath directory = at.tree().path(event.watch());
+            if (directory != null) {
+                named(event, directory.child(new Name(event.name())), hints);
+            } else if (at.tree().isAnyAdrift()) {
+                // The event may be from a directory that is between the two events of its rename.
+                recent.add(new RecentPaths.Look(RelativePath.ROOT, true), System.nanoTime());
+            }
+        }
+    }
+
+    private void drained(Event event, List<Hint> hints) {
+        CompletableFuture<Void> drain = drains.remove(event.name().toUtf8());
+        if (drain != null) {
+            crossedBorder(hints);
+            watchListed(hints);
+            hints.forEach(sink);
+            hints.clear();
+            drain.complete(null);
+        }
+    }
+
+    private void ofDirectoryItself(Event event, List<Hint> hints) {
+        boolean isRoot = event.watch() == at.tree().rootWatch();
+        if (isRoot && event.is(Inotify.DELETE_SELF | Inotify.MOVE_SELF | Inotify.UNMOUNT)) {
+            hints.add(new Hint.RootGone("renamed, deleted or unmounted"));
+        }
+    }
+
+    private void named(Event event, RelativePath path, List<Hint> hints) {
+        OptionalInt rename = event.is(Inotify.MOVED_TO) ? OptionalInt.of(event.cookie()) : OptionalInt.empty();
+        if (FolderRoot.isReserved(path) || echo.recognize(path, rename, event.is(Inotify.CLOSE_WRITE))) {
+            return;
+        }
+        boolean isDirectory = event.is(Inotify.IS_DIRECTORY);
+        boolean isJustMovedIn = path.equals(movedIn);
+        movedIn = null;
+        boolean isPaired = event.is(Inotify.MOVED_TO) && halves.containsKey(event.cookie());
+        if (isDirectory && !isPaired && event.is(Inotify.CREATE | Inotify.MOVED_TO)) {
+            watchBelow(path);
+        } else if (isDirectory && event.is(Inotify.MOVED_FROM)) {
+            watchIfThere(path);
+        }
+        if (event.is(Inotify.MOVED_FROM)) {
+            halves.put(event.cookie(), path);
+        } else if (isPaired) {
+            RelativePath from = Objects.requireNonNull(halves.remove(event.cookie()));
+            hints.add(new Hint.Moved(from, path));
+            if (isDirectory) {
+                followRename(from, path, hints);
+            }
+        } else if (event.is(Inotify.CREATE | Inotify.MOVED_TO) && isDirectory) {
+            hints.add(new Hint.DirtySubtree(path));
+        } else if (event.is(Inotify.MOVED_TO)) {
+            // An exchange with a file outside reports the name as moved away first.
+            halves.values().remove(path);
+            movedIn = path;
+            add(hints, path, Cause.MOVED_IN);
+        } else if (event.is(Inotify.CREATE)) {
+            add(hints, path, Cause.CREATED);
+        } else if (event.is(Inotify.DELETE)) {
+            add(hints, path, Cause.DELETED);
+        } else if (event.is(Inotify.CLOSE_WRITE)) {
+            // This node announces each file that it has placed. Without a write, the stamp decides.
+            add(hints, path, isJustMovedIn ? Cause.MOVED_IN : Cause.CLOSED);
+        } else if (event.is(Inotify.MODIFY) && !isDirectory) {
+            add(hints, path, Cause.MODIFIED);
+        } else if (event.is(Inotify.MODIFY | Inotify.ATTRIB)) {
+            // The kernel reports a new mtime alone as a write, also that of a directory.
+            add(hints, path, Cause.ATTRIBUTES);
+        }
+    }
+
+    private static void add(List<Hint> hints, RelativePath path, Cause cause) {
+        // Writing a file causes at least three events, and many more if the program writes in small pieces.
+        Hint next = new Hint.Dirty(path, cause);
+        while (!hints.isEmpty() && hints.getLast().isReplacedBy(next)) {
+            hints.removeLast();
+        }
+        hints.add(next);
+    }
+
+    /// Handles renames whose other path is outside the folder.
+    private void crossedBorder(List<Hint> hints) {
+        at.tree().removeAdrift().forEach(at.inotify()::removeWatch);
+        halves.values().forEach(from -> add(hints, from, Cause.MOVED_OUT));
+        halves.clear();
+    }
+
+    // --- watching ---
+
+    /// A renamed directory keeps its watches. Only the directories that the rename has overtaken are listed again, and
+    /// reported, because they may have been unwatched for a time.
+    private void followRename(RelativePath from, RelativePath to, List<Hint> hints) {
+        List<RelativePath> overtaken = recent.afterRename(from, to)
+                .filter(_ -> degraded == null && reattach(to))
+                .map(looks -> looks.stream().map(RecentPaths.Look::path).toList())
+                .orElse(List.of(to));
+        for (RelativePath directory : overtaken) {
+            watchBelow(directory);
+            hints.add(new Hint.DirtySubtree(directory));
+        }
+    }
+
+    private boolean reattach(RelativePath directory) {
+        try (DirectoryHandle handle = root.openDirectory(directory)) {
+            return at.tree().move(at.inotify().addWatch(handle), directory);
+        } catch (FolderException refused) {
+            return false;
+        }
+    }
+
+    /// A directory that has the name now has an event of its own, so a name that is gone need not be remembered.
+    private void watchIfThere(RelativePath path) {
+        try {
+            if (root.stat(path) == null) {
+                at.tree().leave(path);
+                return;
+            }
+        } catch (FolderException unknown) {
+            // The attempt to watch it finds the cause.
+        }
+        watchBelow(path);
+    }
+
+    private void watchBelow(RelativePath top) {
+        Deque<RelativePath> open = new ArrayDeque<>();
+        open.add(top);
+        while (!open.isEmpty()) {
+            RelativePath directory = open.removeLast();
+            if (root.disks().isReserved(root, directory)) {
+                continue;
+            }
+            try (DirectoryHandle handle = root.openDirectory(directory)) {
+                at.tree().put(directory, at.inotify().addWatch(handle));
+                for (List<DirectoryItem> items = new ArrayList<>(); handle.readNext(items); items.clear()) {
+                    for (DirectoryItem item : items) {
+                        if (item.isNameable() && isDirectory(directory, item)) {
+                            open.addLast(directory.child(item.name()));
+                        }
+                    }
+                }
+            } catch (FolderException refused) {
+                refused(directory, refused);
+            }
+        }
+        recent.add(new RecentPaths.Look(top, true), System.nanoTime());
+        directories = at.tree().size();
+    }
+
+    private void watchListed(List<Hint> hints) {
+        for (RelativePath directory : List.copyOf(unwatched)) {
+            if (!isWatched(directory)) {
+                log.atWarn().addKeyValue("directory", directory).log("a directory was not watched; watch added");
+                watchBelow(directory);
+                hints.add(new Hint.DirtySubtree(directory));
+            }
+            unwatched.remove(directory);
+        }
+    }
+
+    private boolean isDirectory(RelativePath directory, DirectoryItem item) throws FolderException {
+        if (item.kind() != null) {
+            return item.kind() == Kind.DIRECTORY;
+        }
+        Stamp stamp = root.stat(directory.child(item.name()));
+        return stamp != null && stamp.kind() == Kind.DIRECTORY;
+    }
+
+    private void refused(RelativePath directory, FolderException refused) {
+        switch (refused.errno()) {
+            case NOT_FOUND, NOT_DIRECTORY, LOOP -> at.tree().leave(directory);
+            case NO_SPACE -> degrade(NO_WATCHES);
+            default -> degrade("a directory cannot be watched: " + directory + ": " + refused.getMessage());
+        }
+    }
+
+    private void degrade(String reason) {
+        if (degraded == null) {
+            log.atWarn()
+                    .addKeyValue("reason", reason)
+                    .log("some directories are not watched; rescans find their changes");
+        }
+        degraded = reason;
+        retryAtNanos = System.nanoTime() + RETRY_NANOS;
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+        wake();
+        try {
+            reader.join(CLOSE_MILLIS_MAX);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            at.inotify().close();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.lockstep.replication.watch;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Periodic;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Receives no events and has the whole folder compared every few seconds.
+final class PollingWatch implements FolderWatch {
+    static final Duration EVERY = Duration.ofSeconds(10);
+
+    private final WatchState state;
+    private final Periodic polling;
+
+    PollingWatch(String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
+        String what = reason + " and start the node again; until then the folder is compared every " + EVERY.toSeconds()
+                + " s";
+        this.state = new WatchState(0, what);
+        this.polling = Periodic.every("polling", EVERY, () -> sink.accept(new Hint.Unwatched()), failed);
+    }
+
+    @Override
+    public void start() {
+        polling.start();
+    }
+
+    @Override
+    public WatchState state() {
+        return state;
+    }
+
+    @Override
+    public CompletableFuture<Void> drain() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void listed(RelativePath directory) {}
+
+    @Override
+    public boolean watchEmpty(RelativePath directory) {
+        return false;
+    }
+
+    @Override
+    public void close() {
+        polling.close();
+    }
+}

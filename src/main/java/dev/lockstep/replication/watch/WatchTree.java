@@ -1,0 +1,154 @@
+package dev.lockstep.replication.watch;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Maps watches to the paths of their directories. The kernel returns the same watch number for the same
+/// directory, wherever it is moved. Thread-safe.
+///
+/// A directory that has left its path is adrift, with everything below it, until it is found at another path.
+final class WatchTree {
+    private static final class Watched {
+        private final int watch;
+        private @Nullable Watched parent;
+        private @Nullable Name name;
+        private final Map<Name, Watched> children = new HashMap<>();
+
+        private Watched(int watch) {
+            this.watch = watch;
+        }
+    }
+
+    private final Map<Integer, Watched> byWatch = new HashMap<>();
+    private final Set<Watched> adrift = new LinkedHashSet<>();
+    private final Watched root;
+    /// Events come a directory at a time.
+    private int lastWatch;
+
+    private @Nullable RelativePath lastPath;
+
+    WatchTree(int rootWatch) {
+        root = new Watched(rootWatch);
+        byWatch.put(rootWatch, root);
+    }
+
+    int rootWatch() {
+        return root.watch;
+    }
+
+    synchronized int size() {
+        return byWatch.size();
+    }
+
+    /// @return null if the directory is not watched, or is adrift
+    @Nullable
+    synchronized RelativePath path(int watch) {
+        if (watch == lastWatch && lastPath != null) {
+            return lastPath;
+        }
+        List<Name> names = new ArrayList<>();
+        Watched node = byWatch.get(watch);
+        while (node != null && node.name != null) {
+            names.add(node.name);
+            node = node.parent;
+        }
+        lastWatch = watch;
+        lastPath = node == root ? new RelativePath(names.reversed()) : null;
+        return lastPath;
+    }
+
+    /// Records that the directory at `path` has this watch. Its subdirectories must be recorded next.
+    synchronized void put(RelativePath path, int watch) {
+        Watched node = byWatch.computeIfAbsent(watch, Watched::new);
+        List.copyOf(node.children.values()).forEach(this::leave);
+        if (!path.isRoot()) {
+            attach(node, path);
+        }
+    }
+
+    /// Records that a watched directory is at `path` now, with everything below it.
+    ///
+    /// @return false if the watch is unknown, or if the tree has no place for it
+    synchronized boolean move(int watch, RelativePath path) {
+        Watched node = byWatch.get(watch);
+        return node != null && watch != root.watch && attach(node, path);
+    }
+
+    private boolean attach(Watched node, RelativePath path) {
+        leave(node);
+        leave(path);
+        Watched parent = find(path.parent());
+        if (parent != null) {
+            parent.children.put(path.name(), node);
+            node.parent = parent;
+            node.name = path.name();
+            adrift.remove(node);
+        }
+        return parent != null;
+    }
+
+    /// Records that there is no directory at `path`.
+    synchronized void leave(RelativePath path) {
+        Watched node = find(path);
+        if (node != null) {
+            leave(node);
+        }
+    }
+
+    private void leave(Watched node) {
+        lastPath = null;
+        if (node.parent != null && node.name != null) {
+            node.parent.children.remove(node.name);
+        }
+        node.parent = null;
+        node.name = null;
+        adrift.add(node);
+    }
+
+    private @Nullable Watched find(RelativePath path) {
+        Watched node = root;
+        for (Name name : path.names()) {
+            node = node.children.get(name);
+            if (node == null) {
+                return null;
+            }
+        }
+        return node;
+    }
+
+    /// Removes a watch that the kernel has dropped.
+    synchronized void dropped(int watch) {
+        Watched node = byWatch.remove(watch);
+        if (node != null) {
+            leave(node);
+            adrift.remove(node);
+        }
+    }
+
+    synchronized boolean isAnyAdrift() {
+        return !adrift.isEmpty();
+    }
+
+    /// Removes all directories that are adrift.
+    ///
+    /// @return the watches of these directories and of all below them
+    synchronized List<Integer> removeAdrift() {
+        List<Integer> watches = new ArrayList<>();
+        adrift.forEach(node -> collect(node, watches));
+        adrift.clear();
+        return watches;
+    }
+
+    private void collect(Watched node, List<Integer> watches) {
+        watches.add(node.watch);
+        byWatch.remove(node.watch);
+        node.children.values().forEach(child -> collect(child, watches));
+    }
+}

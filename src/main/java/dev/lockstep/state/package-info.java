@@ -1,8 +1,0 @@
-/// A node's private directory: its locks, its small checked files and the record of the last run; also facts about
-/// the operating system. In: a [dev.lockstep.state.NodeHome]. Out: a locked directory.
-///
-/// May use `linux`.
-@NullMarked
-package dev.lockstep.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package dev.lockstep.cluster.catalog.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NativeLibraryTest {
+    /// A node that was killed while it loaded the library could not be started again.
+    @Test
+    void whatKilledStartHasLeftIsNoObstacle(@TempDir Path directory) throws IOException {
+        NativeLibrary.link(directory, Path.of("old"));
+        NativeLibrary.link(directory, Path.of("new"));
+        try (var links = Files.list(directory)) {
+            assertThat(Files.readSymbolicLink(links.findFirst().orElseThrow())).isEqualTo(Path.of("new"));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.lockstep.cluster.catalog.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.index.IndexStore;
+import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/// A database with many table files keeps them open. RocksDB reads the whole index of a table whenever it opens one,
+/// and counts these reads for each thread.
+final class OpenTablesTest {
+    private static final int TABLES = 50;
+
+    @TempDir
+    private Path home;
+
+    @Test
+    void catalogDoesNotReopenTableFilesForReads() throws Exception {
+        RocksDB.loadLibrary();
+        Generation catalog = Generation.create(home.resolve("catalog"));
+        try {
+            for (int table = 0; table < TABLES; table++) {
+                catalog.load(Map.of(Bytes.wrap(key(table)), Optional.of(Bytes.utf8("value"))));
+                catalog.flush();
+            }
+            assertThat(reopenedTables(table -> catalog.records().get(Bytes.wrap(key(table)))))
+                    .isZero();
+        } finally {
+            catalog.retire();
+        }
+    }
+
+    @Test
+    void folderIndexDoesNotReopenTableFilesForReads() throws Exception {
+        try (RocksIndexStore index = RocksIndexStore.open(home.resolve("index"))) {
+            for (int table = 0; table < TABLES; table++) {
+                index.write(List.of(new IndexStore.Write(key(table), key(table))));
+                index.flush();
+            }
+            assertThat(reopenedTables(table -> index.get(key(table)))).isZero();
+        }
+    }
+
+    /// Reads from every table twice, and counts the tables that the second round opens.
+    private long reopenedTables(IntConsumer read) throws RocksDBException {
+        IntStream.range(0, TABLES).forEach(read);
+        try (RocksDB counting = RocksDB.open(home.resolve("other").toString())) {
+            counting.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counting.getPerfContext();
+            counts.reset();
+            IntStream.range(0, TABLES).forEach(read);
+            long opened = counts.getIndexBlockReadCount();
+            counting.setPerfLevel(PerfLevel.DISABLE);
+            return opened;
+        }
+    }
+
+    private static byte[] key(int table) {
+        return new byte[] {(byte) table};
+    }
+}

@@ -1,0 +1,199 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
+import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.link.PeerLines;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a follower answers to a leader that sends entries.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class AppendedEntriesIT {
+    /// The name by which Ratis lets a test run code on the thread that writes the log, before it writes anything.
+    private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
+
+    @TempDir
+    private Path home;
+
+    private final CountDownLatch mayWrite = new CountDownLatch(1);
+    private RatisCluster cluster;
+    private RaftServer.Division follower;
+    private RaftServer server;
+
+    @BeforeEach
+    void startFollowerThatCannotWrite() throws IOException {
+        cluster = new RatisCluster(home, 1000);
+        CodeInjectionForTesting.put(WRITER, (_, _, _) -> {
+            boolean isHere =
+                    Thread.currentThread().getName().contains(cluster.group().toString());
+            if (isHere) {
+                awaitRelease();
+            }
+            return isHere;
+        });
+        Member first = cluster.founders().get(0);
+        cluster.start(first);
+        follower = ((RatisConsensus) cluster.log(first)).division;
+        server = StoredEntries.confirmedBy(
+                follower.getRaftServer(),
+                new ConfirmedEntries(
+                        first,
+                        cluster.port(first),
+                        new EntrySenders(new PeerLines(System::nanoTime)),
+                        LogEnds.read(home),
+                        new LostEntries(System::nanoTime)));
+    }
+
+    private void awaitRelease() {
+        try {
+            mayWrite.await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        mayWrite.countDown();
+        CodeInjectionForTesting.remove(WRITER);
+        cluster.close();
+    }
+
+    /// The leader sends entries again after its follower has answered that it lacks them. By then it may have
+    /// newer ones.
+    @Test
+    void followerConfirmsNoEntryThatItsLogLacks() throws IOException {
+        var _ = server.appendEntriesAsync(request(1, 2));
+        CompletableFuture<AppendEntriesReplyProto> longer = server.appendEntriesAsync(request(1, 4));
+        mayWrite.countDown();
+        assertThat(cluster.ended("the longer request", longer).join().getMatchIndex())
+                .isEqualTo(3);
+        assertThat(follower.getRaftLog().getLastEntryTermIndex().getIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void followerConfirmsNoEntryThatIsNotOnItsDisk() throws IOException {
+        var _ = server.appendEntriesAsync(request(1, 2));
+        CompletableFuture<AppendEntriesReplyProto> again = server.appendEntriesAsync(request(1, 2));
+        // Ratis itself does.
+        assertThat(cluster.ended(
+                        "the request to Ratis", follower.getRaftServer().appendEntriesAsync(request(1, 2))))
+                .isCompleted();
+        assertThat(again).isNotDone();
+        mayWrite.countDown();
+        assertThat(cluster.ended("the second request", again).join().getMatchIndex())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void followerConfirmsNothingToLeaderWhoseTermIsOver() throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> old = server.appendEntriesAsync(request(1, 2));
+        assertThat(cluster.ended("the next leader", server.appendEntriesAsync(request(2, 0))))
+                .isCompleted();
+        mayWrite.countDown();
+        assertThat(cluster.ended("the old leader", old)).isCompletedExceptionally();
+    }
+
+    /// After an error the leader may begin again far back, and then skip the rest that the follower has.
+    @Test
+    void entriesThatComeAgainUndoNoLaterChangeOfMembers() throws IOException {
+        mayWrite.countDown();
+        LogEntryProto members = LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(2)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllPeers(cluster.founders().subList(0, 2).stream()
+                                .map(member -> RaftMembers.peer(member).getRaftPeerProto())
+                                .toList()))
+                .build();
+        var all = server.appendEntriesAsync(
+                request(1, 2).toBuilder().addEntries(members).build());
+        assertThat(cluster.ended("all entries", all)).isCompleted();
+
+        AppendEntriesReplyProto again = cluster.ended("the first ones", server.appendEntriesAsync(request(1, 2)))
+                .join();
+
+        assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
+        assertThat(again.getMatchIndex()).isEqualTo(1);
+        assertThat(again.getIsHearbeat()).isFalse();
+    }
+
+    /// Ratis keeps in memory all that is not applied: a node that comes back to a long log would end.
+    @Test
+    void followerConfirmsWhatIsCommittedWithoutItOnlyOnceAllBeforeIsApplied() throws IOException {
+        mayWrite.countDown();
+        CompletableFuture<AppendEntriesReplyProto> second = new CompletableFuture<>();
+        // Nothing is applied meanwhile.
+        synchronized (cluster.state(cluster.founders().getFirst())) {
+            var first = server.appendEntriesAsync(
+                    request(1, 0, 2).toBuilder().setLeaderCommit(3).build());
+            assertThat(cluster.ended("the first request", first)).isCompleted();
+            var _ = server.appendEntriesAsync(request(1, 2, 4).toBuilder()
+                            .setLeaderCommit(3)
+                            .setPreviousLog(
+                                    TermIndexProto.newBuilder().setTerm(1).setIndex(1))
+                            .build())
+                    .thenAccept(second::complete);
+            cluster.await("the entries are on disk", () -> follower.getRaftLog().getFlushIndex() == 3);
+            Awaitility.await().during(Duration.ofMillis(300)).until(() -> !second.isDone());
+        }
+        assertThat(cluster.ended("the second request", second).join().getMatchIndex())
+                .isEqualTo(3);
+        assertThat(follower.getInfo().getLastAppliedIndex()).isPositive();
+    }
+
+    private AppendEntriesRequestProto request(int term, int entries) {
+        return request(term, 0, entries);
+    }
+
+    /// Entries of a log, from the leader of a term: the second founder leads in term 1, the third in term 2.
+    private AppendEntriesRequestProto request(int term, int from, int to) {
+        List<LogEntryProto> sent = LongStream.range(from, to)
+                .mapToObj(index -> LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(index)
+                        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                                .setClientId(ClientId.randomId().toByteString()))
+                        .build())
+                .toList();
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(
+                                RaftMembers.peerId(cluster.founders().get(term)).toByteString())
+                        .setReplyId(follower.getId().toByteString())
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(cluster.group().toByteString())))
+                .setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .addAllEntries(sent)
+                .build();
+    }
+}

@@ -1,0 +1,212 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cluster.consensus.TapeState;
+import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotPace;
+import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.SizeInBytes;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The calls of the engine's updater, one by one.
+final class CatalogStateMachineTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final long BYTES_MIN = 1000;
+
+    @TempDir
+    private Path directory;
+
+    private final TapeState state = new TapeState();
+    private final SnapshotPace pace = new SnapshotPace(5, BYTES_MIN);
+    private RaftStorage storage;
+    private CatalogStateMachine machine;
+
+    @BeforeEach
+    void initialize() throws IOException {
+        storage = RaftStorage.newBuilder()
+                .setDirectory(Files.createDirectory(directory.resolve("log")).toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
+                .build();
+        storage.initialize();
+        machine = new CatalogStateMachine(
+                state, new MembersFile(directory), pace, new Compaction(BYTES_MIN, () -> Long.MAX_VALUE));
+        machine.initialize(named(), RaftGroupId.randomId(), storage);
+    }
+
+    /// A server that is asked for nothing but its name.
+    private static RaftServer named() {
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                (_, method, _) -> switch (method.getName()) {
+                    case "getId" -> RaftPeerId.valueOf("node1");
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        machine.stopping();
+        machine.close();
+        storage.close();
+    }
+
+    @Test
+    void ownSnapshotThatOneFromTheLeaderHasOvertakenDoesNotCount() throws IOException {
+        CompletableFuture<Void> held = state.holdSyncPoints();
+        machine.notifyTermIndexUpdated(1, 5);
+        assertThat(machine.takeSnapshot()).isNegative();
+        machine.pause();
+        leaderSends(9);
+        machine.reinitialize();
+        assertThat(state.appliedIndex()).isEqualTo(9);
+        held.complete(null);
+        machine.notifyTermIndexUpdated(1, 14);
+        assertThat(cutAfterSnapshot(14)).isEqualTo(9);
+    }
+
+    @Test
+    void snapshotTakesItsPlaceWhenTheOneBeforeIsLoadedAndTheUpdaterHasNotedIt() throws Exception {
+        CountDownLatch isSlow = state.holdInstalls();
+        machine.pause();
+        leaderSends(5);
+        CountDownLatch mayGoOn = new CountDownLatch(1);
+        CompletableFuture<Void> updater = CompletableFuture.runAsync(() -> {
+            try {
+                machine.reinitialize();
+                mayGoOn.await();
+            } catch (IOException | InterruptedException failed) {
+                throw new IllegalStateException(failed);
+            }
+            machine.getLastAppliedTermIndex();
+        });
+        Awaitility.await().atMost(PATIENCE).until(state::isInstalling);
+        Thread next = Thread.ofPlatform().start(machine::pause);
+        awaitWaiting(next);
+        isSlow.countDown();
+        Awaitility.await().atMost(PATIENCE).until(() -> state.appliedIndex() == 5);
+        // Of another thread the question says nothing.
+        machine.getLastAppliedTermIndex();
+        awaitWaiting(next);
+        mayGoOn.countDown();
+        updater.get(20, TimeUnit.SECONDS);
+        next.join(PATIENCE);
+        assertThat(next.isAlive()).isFalse();
+    }
+
+    private static void awaitWaiting(Thread thread) {
+        Awaitility.await().atMost(PATIENCE).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    }
+
+    /// The engine asks for it at each message.
+    @Test
+    void latestSnapshotIsReadFromDiskOnlyWhenItIsLoaded() throws IOException {
+        machine.pause();
+        leaderSends(9);
+        assertThat(machine.getLatestSnapshot()).isNull();
+        machine.reinitialize();
+        assertThat(machine.getLatestSnapshot().getIndex()).isEqualTo(9);
+    }
+
+    @Test
+    void logIsCutUpToTheSnapshotBefore() {
+        machine.notifyTermIndexUpdated(1, 5);
+        assertThat(cutAfterSnapshot(5)).isNegative();
+        machine.notifyTermIndexUpdated(1, 10);
+        assertThat(cutAfterSnapshot(10)).isEqualTo(5);
+    }
+
+    @Test
+    void fewLargeEntriesAreEnoughForASnapshot() {
+        machine.notifyTermIndexUpdated(1, 2);
+        assertThat(machine.takeSnapshot()).isNegative();
+        pace.applied((int) BYTES_MIN);
+        cutAfterSnapshot(2);
+        pace.applied((int) BYTES_MIN - 1);
+        machine.notifyTermIndexUpdated(1, 3);
+        machine.takeSnapshot();
+        assertThat(state.pinnedIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void snapshotThatFailedIsTriedAgainAfterAsMuchAsBefore() {
+        state.refuseSyncPoints();
+        machine.notifyTermIndexUpdated(1, 5);
+        machine.takeSnapshot();
+        assertThat(pace.isDue(9, null)).isFalse();
+        assertThat(pace.isDue(10, null)).isTrue();
+    }
+
+    /// @return up to where the log is cut once there is a snapshot of that index; negative if it is not
+    private long cutAfterSnapshot(long logIndex) {
+        AtomicLong cut = new AtomicLong();
+        Awaitility.await().atMost(PATIENCE).until(() -> {
+            cut.set(machine.takeSnapshot());
+            SnapshotInfo latest = machine.getLatestSnapshot();
+            return latest != null && latest.getIndex() == logIndex;
+        });
+        return cut.get();
+    }
+
+    private void leaderSends(long logIndex) throws IOException {
+        File file = machine.getStateMachineStorage().getSnapshotFile(1, logIndex);
+        TapeState leader = new TapeState();
+        leader.advance(logIndex);
+        leader.pin().writeTo(file.toPath());
+        MD5FileUtil.computeAndSaveMd5ForFile(file);
+    }
+
+    /// Ratis stores the members of a snapshot on one thread, and applies the log behind it on another.
+    @Test
+    void twoThreadsReportMembersAtOnce() throws InterruptedException {
+        Runnable reports = () -> {
+            for (int index = 1; index <= 200; index++) {
+                machine.notifyConfigurationChanged(1, index, RaftConfigurationProto.getDefaultInstance());
+            }
+        };
+        Thread other = Thread.ofPlatform().start(reports);
+        reports.run();
+        other.join();
+        assertThat(state.failures()).isEmpty();
+    }
+
+    @Test
+    void engineThatStopsByItselfEndsTheNode() {
+        machine.started(() -> new IOException("it stopped"));
+        machine.close();
+        assertThat(state.failures()).hasSize(1);
+    }
+
+    @Test
+    void engineThatIsStoppedDoesNot() {
+        machine.started(() -> new IOException("it stopped"));
+        machine.stopping();
+        machine.close();
+        assertThat(state.failures()).isEmpty();
+    }
+}

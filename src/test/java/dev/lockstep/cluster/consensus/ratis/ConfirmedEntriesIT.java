@@ -1,0 +1,121 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.consensus.ratis.ConfirmedEntries.End;
+import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
+import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
+import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.link.PeerLines;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a store takes for a proof that it was put back to an older state.
+final class ConfirmedEntriesIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path directory;
+
+    private Member other;
+    private PeerPort port;
+    private PeerPort otherPort;
+    private ConfirmedEntries confirmed;
+
+    @BeforeEach
+    void listen() throws IOException {
+        List<Member> members = RatisCluster.members(2, List.of());
+        other = members.getLast();
+        port = new PeerPort(members.getFirst(), null, new AddressBook());
+        otherPort = new PeerPort(other, null, new AddressBook());
+        otherPort.trust(_ -> true);
+        otherPort.listen();
+        confirmed = new ConfirmedEntries(
+                members.getFirst(),
+                port,
+                new EntrySenders(new PeerLines(System::nanoTime)),
+                LogEnds.read(directory),
+                new LostEntries(System::nanoTime));
+    }
+
+    @AfterEach
+    void close() {
+        port.close();
+        otherPort.close();
+    }
+
+    private boolean isOlder(long term, long lastIndex) {
+        return confirmed
+                .isLogOlder(List.of(other), () -> new End(term, lastIndex, lastIndex))
+                .join();
+    }
+
+    private void otherAnswers(long... numbers) throws IOException, InterruptedException {
+        ByteBuffer answer = ByteBuffer.allocate(numbers.length * Long.BYTES);
+        LongStream.of(numbers).forEach(answer::putLong);
+        otherPort.serve(ConfirmedEntries.LOG_END, (_, _, _) -> Bytes.wrap(answer.array()));
+        // Connects; on a busy machine that may take longer than the questions wait.
+        Futures.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
+    }
+
+    @Test
+    void storeThatLacksEntriesOfItsTermOrOfANewerOneIsOlder() throws Exception {
+        otherAnswers(50, 3, 50, 3);
+        assertThat(isOlder(3, 49)).isTrue();
+        assertThat(isOlder(2, 70)).isTrue();
+        assertThat(isOlder(3, 50)).isFalse();
+    }
+
+    /// The member may have led in term 3 and not know yet that the next leader has replaced its last entries.
+    @Test
+    void storeWithFewerEntriesOfANewerTermIsNotOlder() throws Exception {
+        otherAnswers(50, 3, 50, 3);
+        assertThat(isOlder(4, 20)).isFalse();
+    }
+
+    @Test
+    void leaderOfTheFirstReleaseTellsTheIndexAlone() throws Exception {
+        otherAnswers(50);
+        assertThat(isOlder(3, 49)).isTrue();
+        assertThat(isOlder(3, 50)).isFalse();
+    }
+
+    /// The leader may send one just before the process ends.
+    @Test
+    void snapshotCountsAsPartOfTheLog() throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("sm")).resolve("snapshot.3_40"));
+        assertThat(new MembersFile(directory).lastIndex()).isEqualTo(40);
+    }
+
+    @Test
+    void whatMembersHadIsStoredUnlessItsFileIsDamaged() throws IOException {
+        RaftPeerId peer = RaftMembers.peerId(other);
+        LogEnds ends = LogEnds.read(directory);
+        ends.learn(peer, TermIndex.valueOf(3, 50));
+        ends.learn(peer, TermIndex.valueOf(2, 60));
+        assertThat(ends.store()).isTrue();
+        assertThat(ends.store()).isFalse();
+        assertThat(LogEnds.read(directory).of(peer)).isEqualTo(TermIndex.valueOf(3, 50));
+        Path file = directory.resolve("log-ends");
+        Files.write(file, new byte[(int) Files.size(file)]);
+        assertThat(LogEnds.read(directory).of(peer).getIndex()).isEqualTo(-1);
+    }
+}

@@ -1,0 +1,150 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// There is a heartbeat every five seconds: with these alone the test would take longer than it may.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class EntrySenderIT {
+    private static final int PROPOSALS = 40;
+
+    @TempDir
+    private Path directory;
+
+    private final Queue<AppendEntriesRequestProto> sent = new ConcurrentLinkedQueue<>();
+
+    @AfterEach
+    void listenNoMore() {
+        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+    }
+
+    @Test
+    void followerGetsOneMessageForAnEntryAndOneForItsCommit() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            cluster.beSilentFor(Duration.ofSeconds(10));
+            for (Member member : cluster.founders()) {
+                cluster.start(member);
+            }
+            cluster.proposeToAll("first");
+            listen(cluster);
+            for (int number = 0; number < PROPOSALS; number++) {
+                cluster.proposeToAll("proposal " + number);
+            }
+            for (Member member : cluster.founders()) {
+                List<AppendEntriesRequestProto> received = sent.stream()
+                        .filter(message -> message.getServerRequest()
+                                .getReplyId()
+                                .equals(RaftMembers.peerId(member).toByteString()))
+                        .toList();
+                // Besides a heartbeat now and then.
+                assertThat(received.size()).isLessThan(2 * PROPOSALS + PROPOSALS / 2);
+            }
+        }
+    }
+
+    /// No further entry has to follow: a new leader takes none before its first one is committed.
+    @Test
+    void entryIsCommittedAlthoughItsOnlyConfirmationWasLost() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            List<Cable> cables = cluster.layCables();
+            cluster.beSilentFor(Duration.ofSeconds(6));
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member leader = cluster.leader();
+            List<Member> followers = cluster.founders().stream()
+                    .filter(member -> !member.equals(leader))
+                    .toList();
+            cluster.stop(followers.getLast());
+            Cable cable = cables.get(cluster.founders().indexOf(followers.getFirst()));
+            RaftLog log = ((RatisConsensus) cluster.log(followers.getFirst())).division.getRaftLog();
+            long before = log.getFlushIndex();
+
+            cable.loseAnswers();
+            var _ = cluster.log(leader).propose(Bytes.utf8("unconfirmed"));
+            cluster.await("the follower has the entry", () -> log.getFlushIndex() > before);
+            cable.reset();
+
+            cluster.await(
+                    "it is committed", () -> cluster.state(leader).commands().contains("unconfirmed"));
+        }
+    }
+
+    /// @param isAnswerDue whether entries are under way then; their confirmation makes the newcomer a member
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newcomerJoinsAlthoughItsFirstSenderFails(boolean isAnswerDue) throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            cluster.startUntilOneLeads();
+            // More than one message.
+            for (int number = 0; number < 3; number++) {
+                cluster.proposeToAll(number + "x".repeat(600_000));
+            }
+            Member newcomer = RatisCluster.newcomer(4);
+            cluster.start(newcomer);
+            AtomicBoolean hasFailed = new AtomicBoolean();
+            AtomicBoolean mayFail = new AtomicBoolean(!isAnswerDue);
+            CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
+                if (arguments[0] instanceof AppendEntriesRequestProto message
+                        && message.getServerRequest()
+                                .getReplyId()
+                                .equals(RaftMembers.peerId(newcomer).toByteString())) {
+                    if (mayFail.get() && !hasFailed.getAndSet(true)) {
+                        throw new IllegalStateException("the sender fails");
+                    }
+                    mayFail.set(message.getEntriesCount() > 0
+                            && message.getEntries(0).getIndex() == 0);
+                }
+                return false;
+            });
+
+            cluster.await(
+                    "the newcomer is a learner",
+                    () -> !cluster.ended(
+                                    "the change",
+                                    cluster.log(cluster.founders().getFirst())
+                                            .change(new MemberChange(newcomer, Standing.LEARNER)))
+                            .isCompletedExceptionally());
+
+            assertThat(hasFailed).isTrue();
+            cluster.await(
+                    "it has the log", () -> cluster.state(newcomer).commands().size() == 3);
+        }
+    }
+
+    private void listen(RatisCluster cluster) {
+        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
+            boolean isHere = arguments[0] instanceof AppendEntriesRequestProto message
+                    && message.getServerRequest()
+                            .getRaftGroupId()
+                            .getId()
+                            .equals(cluster.group().toByteString());
+            if (isHere) {
+                sent.add((AppendEntriesRequestProto) arguments[0]);
+            }
+            return isHere;
+        });
+    }
+}

@@ -1,0 +1,173 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.ConsensusStatus;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes that are to be added and are not there.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class NewcomersIT {
+    @TempDir
+    private Path home;
+
+    private RatisCluster cluster;
+    private Member lost;
+    private Member here;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new RatisCluster(home, 1000);
+        for (Member member : cluster.founders()) {
+            cluster.start(member);
+        }
+        List<Member> leaders = new ArrayList<>();
+        cluster.await("there is a leader", () -> {
+            cluster.founders().stream()
+                    .filter(member -> cluster.log(member).status().role() == ConsensusStatus.RaftRole.LEADER)
+                    .filter(member -> cluster.log(member).status().hasQuorum())
+                    .forEach(leaders::add);
+            return !leaders.isEmpty();
+        });
+        here = leaders.getFirst();
+        lost = cluster.founders().stream()
+                .filter(member -> !member.equals(here))
+                .findFirst()
+                .orElseThrow();
+        cluster.stop(lost);
+        assertThat(change(lost, Standing.GONE)).isCompleted();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        cluster.close();
+    }
+
+    private CompletableFuture<Void> change(Member member, Standing standing) {
+        return cluster.ended("the change", cluster.log(here).change(new MemberChange(member, standing)));
+    }
+
+    /// It may have been killed while it joined.
+    @Test
+    void newcomerThatIsGoneKeepsNobodyOut() throws IOException {
+        Member gone = cluster.withNewStore(lost);
+        assertThat(change(gone, Standing.LEARNER)).isCompletedExceptionally();
+        Member next = cluster.withNewStore(gone);
+        cluster.start(next);
+        assertThat(change(next, Standing.LEARNER)).isCompleted();
+    }
+
+    /// A node that has renewed its key keeps its log, whose member list does not have the new store.
+    @Test
+    void newStoreWithAnOldLogStartsNoElectionWhileItIsALearner() throws IOException {
+        Member learner = RatisCluster.newcomer(5);
+        cluster.start(learner);
+        assertThat(change(learner, Standing.LEARNER)).isCompleted();
+        cluster.proposeUntilCommitted(here, Bytes.utf8("first"));
+        cluster.await("it learns", () -> cluster.state(learner).commands().contains("first"));
+        cluster.stop(learner);
+        assertThat(change(learner, Standing.GONE)).isCompleted();
+        Member renewed = cluster.withNewStore(learner);
+        Files.move(
+                cluster.directory(learner).getParent(),
+                cluster.directory(renewed).getParent());
+        cluster.start(renewed);
+        assertThat(change(renewed, Standing.LEARNER)).isCompleted();
+        assertThat(cluster.log(renewed).status().role()).isEqualTo(ConsensusStatus.RaftRole.LEARNER);
+
+        long term = cluster.log(here).status().term();
+        cluster.stop(here);
+        cluster.start(here);
+        cluster.proposeUntilCommitted(here, Bytes.utf8("second"));
+
+        cluster.await("it learns", () -> cluster.state(renewed).commands().contains("second"));
+        assertThat(cluster.log(renewed).status().term()).isGreaterThan(term);
+        assertThat(change(renewed, Standing.VOTER)).isCompleted();
+        cluster.await("it votes", () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
+    }
+
+    /// They joined one after the other, and none of them votes yet.
+    @Test
+    void learnersGoOnReceivingFromTheSameLeaderWhenAnotherNewcomerIsGone() throws IOException {
+        List<Member> learners = List.of(RatisCluster.newcomer(5), RatisCluster.newcomer(6));
+        for (Member learner : learners) {
+            cluster.start(learner);
+            assertThat(change(learner, Standing.LEARNER)).isCompleted();
+        }
+        long term = cluster.log(here).status().term();
+        assertThat(change(RatisCluster.newcomer(7), Standing.LEARNER)).isCompletedExceptionally();
+
+        cluster.proposeUntilCommitted(here, Bytes.utf8("later"));
+
+        cluster.await(
+                "all learners have it",
+                () -> learners.stream()
+                        .allMatch(learner -> cluster.state(learner).commands().contains("later")));
+        assertThat(cluster.log(here).status().term()).isEqualTo(term);
+    }
+
+    /// Whoever leads next finds a list of members in which the node is a learner and a voter.
+    @Test
+    void leaderMayEndWhileLearnerBecomesVoter() throws IOException {
+        Member learner = cluster.withNewStore(lost);
+        cluster.start(learner);
+        assertThat(change(learner, Standing.LEARNER)).isCompleted();
+        Member other = cluster.founders().stream()
+                .filter(member -> !member.equals(here) && !member.equals(lost))
+                .findFirst()
+                .orElseThrow();
+        beginToVote(learner, other);
+        cluster.stop(here);
+        cluster.start(here);
+        cluster.start(other);
+        cluster.await(
+                "the learner is a voter",
+                () -> cluster.log(other).members().learners().isEmpty()
+                        && cluster.log(other).members().voters().contains(learner));
+    }
+
+    /// Brings the change into the leader's log, where it stays open because `other` is down.
+    private void beginToVote(Member learner, Member other) throws IOException {
+        while (true) {
+            cluster.stop(other);
+            var _ = cluster.log(here).change(new MemberChange(learner, Standing.VOTER));
+            cluster.await("the change is in the log, or nobody leads any more", () -> isVoter(learner) || !leads());
+            if (isVoter(learner)) {
+                return;
+            }
+            // Alone it leads for a second, which may be too short on a busy machine.
+            cluster.start(other);
+            cluster.await("there is a leader", () -> cluster.log(here).status().hasQuorum());
+            // A transfer may fail, or the other one be elected in the meantime.
+            cluster.await("it leads again", () -> {
+                if (!leads()) {
+                    var _ = cluster.ended("the transfer", cluster.log(other).transferLeadership(here));
+                }
+                return leads();
+            });
+        }
+    }
+
+    private boolean isVoter(Member member) {
+        return cluster.log(here).members().voters().contains(member);
+    }
+
+    private boolean leads() {
+        return cluster.log(here).status().role() == ConsensusStatus.RaftRole.LEADER;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/// A learner becomes a voter while its election thread wakes up.
+@Timeout(120)
+final class PromotionIT {
+    private static final long POLL_NANOS = 1_000_000;
+
+    @TempDir
+    private Path home;
+
+    /// Ratis logs the new list of members while it holds the lock of the division. This filter keeps it there until
+    /// the election thread waits for that lock.
+    private record UntilElectionThreadWaits(RaftServer.Division division) {
+        private TurboFilter filter() {
+            return new TurboFilter() {
+                @Override
+                public FilterReply decide(
+                        @Nullable Marker marker,
+                        Logger logger,
+                        Level level,
+                        @Nullable String format,
+                        Object @Nullable [] parameters,
+                        @Nullable Throwable thrown) {
+                    if (format != null && format.contains("set configuration") && Thread.holdsLock(division)) {
+                        while (isElectionThreadAwake()) {
+                            LockSupport.parkNanos(POLL_NANOS);
+                        }
+                    }
+                    return FilterReply.NEUTRAL;
+                }
+            };
+        }
+
+        private boolean isElectionThreadAwake() {
+            String name = division.getMemberId() + "-FollowerState";
+            return Thread.getAllStackTraces().keySet().stream()
+                    .anyMatch(thread -> thread.getName().equals(name) && thread.getState() != Thread.State.BLOCKED);
+        }
+    }
+
+    @Test
+    void learnerReceivesEntriesOnceItVotes() throws IOException {
+        LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
+        try (RatisCluster cluster = new RatisCluster(home, 1000)) {
+            Member first = cluster.founders().getFirst();
+            Member newcomer = RatisCluster.newcomer(4);
+            for (Member founder : cluster.founders()) {
+                cluster.start(founder);
+            }
+            cluster.proposeUntilCommitted(first, Bytes.utf8("first"));
+            cluster.start(newcomer);
+            change(cluster, newcomer, Standing.LEARNER);
+            cluster.proposeUntilCommitted(first, Bytes.utf8("second"));
+            cluster.await("it learns", () -> cluster.state(newcomer).commands().contains("second"));
+            logs.addTurboFilter(
+                    new UntilElectionThreadWaits(((RatisConsensus) cluster.log(newcomer)).division).filter());
+
+            change(cluster, newcomer, Standing.VOTER);
+
+            cluster.proposeUntilCommitted(first, Bytes.utf8("third"));
+            cluster.await(
+                    "it receives", () -> cluster.state(newcomer).commands().contains("third"));
+        } finally {
+            logs.resetTurboFilterList();
+        }
+    }
+
+    private static void change(RatisCluster cluster, Member newcomer, Standing standing) {
+        cluster.await(
+                "it is a " + standing,
+                () -> !cluster.ended(
+                                "the change",
+                                cluster.log(cluster.founders().getFirst()).change(new MemberChange(newcomer, standing)))
+                        .isCompletedExceptionally());
+    }
+}

@@ -1,0 +1,226 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.Consensus;
+import dev.lockstep.cluster.consensus.ConsensusStatus.RaftRole;
+import dev.lockstep.cluster.consensus.LogCluster;
+import dev.lockstep.cluster.consensus.NodeKey;
+import dev.lockstep.cluster.consensus.TapeState;
+import dev.lockstep.cluster.consensus.transport.PeerPort;
+import dev.lockstep.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/// Real servers in this process, on free ports of the loopback address, each with a directory of its own.
+public final class RatisCluster extends LogCluster {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration FIRST_ELECTION = Duration.ofSeconds(10);
+    private static final int SEGMENT_BYTES_MAX = 4096;
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
+
+    private final UUID group = UUID.randomUUID();
+    private final Path home;
+    private final long snapshotTriggerEntries;
+    private int silenceMillis = RatisConfig.SILENCE_MILLIS;
+    private final List<Member> founders;
+    private final List<Cable> cables = new ArrayList<>();
+    private List<Member> told;
+    private final Map<StoreId, NodeKey> keys = new HashMap<>();
+    private final Map<StoreId, PeerPort> ports = new HashMap<>();
+
+    public RatisCluster(Path home, long snapshotTriggerEntries) throws IOException {
+        this.home = home;
+        this.snapshotTriggerEntries = snapshotTriggerEntries;
+        this.founders = members(3, List.of());
+        this.told = founders;
+    }
+
+    /// Five founders. All of them are told that the third is where the second is.
+    ///
+    /// @param keys of the founders; none if they do not prove who they are
+    RatisCluster(Path home, List<NodeKey> keys) throws IOException {
+        this.home = home;
+        this.snapshotTriggerEntries = 1000;
+        this.founders = members(5, keys);
+        this.told = new ArrayList<>(founders);
+        Member third = founders.get(2);
+        told.set(2, new Member(third.node(), third.store(), founders.get(1).address()));
+        keys.forEach(key -> this.keys.put(key.store(), key));
+    }
+
+    /// The founders reach each other through these, in their order. To be called before they start.
+    public List<Cable> layCables() throws IOException {
+        told = new ArrayList<>();
+        for (Member founder : founders) {
+            Cable cable = new Cable(founder.address());
+            cables.add(cable);
+            told.add(new Member(founder.node(), founder.store(), cable.address()));
+        }
+        return cables;
+    }
+
+    public static List<Member> members(int size, List<NodeKey> keys) throws IOException {
+        List<Member> members = new ArrayList<>();
+        for (int number = 1; number <= size; number++) {
+            Address address = new Address("127.0.0.1", FreePorts.next());
+            StoreId store = keys.isEmpty()
+                    ? new StoreId("%016x".formatted(number))
+                    : keys.get(number - 1).store();
+            members.add(new Member(new NodeId("node" + number), store, address));
+        }
+        return List.copyOf(members);
+    }
+
+    @Override
+    public List<Member> founders() {
+        return founders;
+    }
+
+    /// A node that is no member yet, and not running.
+    public static Member newcomer(int number) throws IOException {
+        return new Member(
+                new NodeId("node" + number),
+                new StoreId("%016x".formatted(number)),
+                members(1, List.of()).getFirst().address());
+    }
+
+    /// The one that leads; throws if none does.
+    public Member leader() {
+        return founders.stream()
+                .filter(member -> log(member).status().role() == RaftRole.LEADER)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    protected Consensus open(Member member, TapeState state) throws IOException {
+        Path directory = home.resolve(member.store().value());
+        boolean isNew = Files.notExists(directory);
+        RatisConfig config = new RatisConfig(
+                group,
+                member,
+                founders.contains(member) ? told : List.of(),
+                Files.createDirectories(directory),
+                isNew,
+                snapshotTriggerEntries,
+                SEGMENT_BYTES_MAX,
+                silenceMillis);
+        PeerPort port = new PeerPort(member, keys.get(member.store()), new AddressBook());
+        port.trust(
+                store -> founders.stream().anyMatch(founder -> founder.store().equals(store)));
+        ports.put(member.store(), port);
+        return RatisConsensus.start(config, port, state);
+    }
+
+    public void proposeUntilCommitted(Member member, Bytes command) {
+        await(
+                "a proposal is committed",
+                () -> !ended("the proposal", log(member).propose(command)).isCompletedExceptionally());
+    }
+
+    /// For the nodes started from now on.
+    void beSilentFor(Duration silence) {
+        silenceMillis = (int) silence.toMillis();
+    }
+
+    /// Starts the founders, and again if their first election has no winner: after [#beSilentFor] the second one
+    /// would come too late.
+    void startUntilOneLeads() throws IOException {
+        while (true) {
+            for (Member member : founders) {
+                start(member);
+            }
+            try {
+                Awaitility.await()
+                        .atMost(FIRST_ELECTION)
+                        .until(() -> founders.stream()
+                                .allMatch(member -> log(member).status().hasQuorum()));
+                return;
+            } catch (ConditionTimeoutException splitVotes) {
+                for (Member member : founders) {
+                    stop(member);
+                }
+            }
+        }
+    }
+
+    /// Returns when all founders have applied it.
+    public void proposeToAll(String command) {
+        proposeUntilCommitted(founders.getFirst(), Bytes.utf8(command));
+        await(
+                "all have applied " + command,
+                () -> founders.stream()
+                        .allMatch(member -> state(member).commands().contains(command)));
+    }
+
+    /// Where the node keeps its log.
+    public Path directory(Member member) {
+        return home.resolve(member.store().value()).resolve(group.toString());
+    }
+
+    RaftGroupId group() {
+        return RaftGroupId.valueOf(group);
+    }
+
+    PeerPort port(Member member) {
+        return Objects.requireNonNull(ports.get(member.store()), () -> member + " is not running");
+    }
+
+    @Override
+    protected void shut(Member member, Consensus log) {
+        log.close();
+        PeerPort port = ports.remove(member.store());
+        if (port != null) {
+            port.close();
+        }
+    }
+
+    @Override
+    public void await(String fact, Callable<Boolean> look) {
+        Awaitility.await(fact)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .until(look);
+    }
+
+    @Override
+    public long firstKeptIndex(Member member) throws IOException {
+        try (Stream<Path> files = Files.list(directory(member).resolve("current"))) {
+            return files.map(file -> SEGMENT.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .mapToLong(matcher -> Long.parseLong(matcher.group(1)))
+                    .min()
+                    .orElse(0);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        super.close();
+        ports.values().forEach(PeerPort::close);
+        for (Cable cable : cables) {
+            cable.close();
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.cluster.consensus.ConsensusContractTest;
+import dev.lockstep.cluster.consensus.LogCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT) // servers wait more than they work
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class RatisConsensusIT extends ConsensusContractTest {
+    @Override
+    protected LogCluster open(Path home) throws IOException {
+        return new RatisCluster(home, SNAPSHOT_TRIGGER_ENTRIES);
+    }
+}

@@ -1,0 +1,191 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.MemberChange;
+import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Members and newcomers that catch up by a snapshot.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+@SuppressWarnings("NullAway.Init") // each test starts the cluster that it needs
+final class SnapshotCatchUpIT {
+    private static final int SNAPSHOT_ENTRIES = 20;
+    private static final int SLOW_BYTES_PER_SECOND = 100_000;
+
+    /// Fills several segments of the log between two snapshots.
+    private static final Bytes COMMAND = Bytes.utf8("x".repeat(1000));
+
+    @TempDir
+    private Path home;
+
+    private RatisCluster cluster;
+    private Member leader;
+    private Member follower;
+    private Cable toFollower;
+
+    private void start(int snapshotEntries) throws IOException {
+        cluster = new RatisCluster(home, snapshotEntries);
+        List<Cable> cables = cluster.layCables();
+        cluster.beSilentFor(Duration.ofSeconds(2));
+        cluster.startUntilOneLeads();
+        cluster.proposeToAll("first");
+        leader = cluster.leader();
+        follower = cluster.founders().stream()
+                .filter(one -> !one.equals(leader))
+                .findFirst()
+                .orElseThrow();
+        toFollower = cables.get(cluster.founders().indexOf(follower));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        cluster.close();
+    }
+
+    @Test
+    void partsOfALargeSnapshotDoNotStayOnTheHeap() throws IOException {
+        int snapshotBytes = 64 << 20;
+        start(1000);
+        cluster.state(leader).padSnapshots(snapshotBytes);
+        proposeLargeCommands();
+        long before = liveHeapBytes();
+
+        Member newcomer = RatisCluster.newcomer(4);
+        cluster.start(newcomer);
+        var _ = cluster.log(leader).change(new MemberChange(newcomer, Standing.LEARNER));
+        cluster.await("the snapshot is loaded", () -> cluster.state(newcomer).installed() > 0);
+
+        assertThat(liveHeapBytes() - before).isLessThan(snapshotBytes / 2);
+    }
+
+    private static long liveHeapBytes() {
+        ManagementFactory.getMemoryMXBean().gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    @Test
+    void newcomersGetASnapshotOnceTheLogIsLong() throws IOException {
+        start(1000);
+        Member early = RatisCluster.newcomer(4);
+        join(List.of(early));
+        assertThat(cluster.state(early).installed()).isZero();
+
+        proposeLargeCommands();
+        List<Member> late = List.of(RatisCluster.newcomer(5), RatisCluster.newcomer(6));
+        join(late);
+
+        assertThat(late).allMatch(newcomer -> cluster.state(newcomer).installed() == 1);
+    }
+
+    private void proposeLargeCommands() {
+        for (int i = 0; i < 17; i++) {
+            cluster.proposeUntilCommitted(leader, Bytes.wrap(new byte[256 << 10]));
+        }
+    }
+
+    /// All ask at once, and again until they are members.
+    private void join(List<Member> newcomers) throws IOException {
+        for (Member newcomer : newcomers) {
+            cluster.start(newcomer);
+        }
+        cluster.await("all have joined", () -> {
+            cluster.awaitEnded(
+                    "the changes",
+                    newcomers.stream()
+                            .filter(newcomer ->
+                                    !cluster.log(leader).members().learners().contains(newcomer))
+                            .map(newcomer -> cluster.log(leader).change(new MemberChange(newcomer, Standing.LEARNER)))
+                            .toList());
+            return cluster.log(leader).members().learners().containsAll(newcomers);
+        });
+        newcomers.forEach(this::awaitCaughtUp);
+    }
+
+    @Test
+    void slowTransferIsNotOvertakenByNewerSnapshots() throws IOException {
+        beginSlowTransfer();
+
+        proposeUntilSnapshots(3);
+        toFollower.limit(Integer.MAX_VALUE);
+        awaitCaughtUp(follower);
+
+        assertThat(cluster.state(follower).installed()).isEqualTo(1);
+        long caughtUpIndex = cluster.state(follower).appliedIndex();
+        cluster.await("the log is compacted again", () -> {
+            cluster.proposeUntilCommitted(leader, COMMAND);
+            return cluster.firstKeptIndex(leader) > caughtUpIndex;
+        });
+    }
+
+    @Test
+    void brokenTransferIsRepeatedAndLeavesNoFiles() throws IOException {
+        beginSlowTransfer();
+
+        toFollower.reset();
+        toFollower.limit(Integer.MAX_VALUE);
+        awaitCaughtUp(follower);
+
+        assertThat(cluster.directory(follower).resolve("tmp")).isEmptyDirectory();
+    }
+
+    private void beginSlowTransfer() throws IOException {
+        start(SNAPSHOT_ENTRIES);
+        cluster.state(leader).padSnapshots(8 << 20);
+        cluster.stop(follower);
+        proposeUntilSnapshots(3);
+        toFollower.limit(SLOW_BYTES_PER_SECOND);
+        cluster.start(follower);
+        Path parts = cluster.directory(follower).resolve("tmp");
+        cluster.await(
+                "the first part has arrived",
+                () -> Objects.requireNonNullElse(parts.toFile().list(), new String[0]).length > 0);
+    }
+
+    private void proposeUntilSnapshots(int count) {
+        for (int i = 0; i < count; i++) {
+            long before = snapshotIndex();
+            cluster.await("the leader has a new snapshot", () -> {
+                cluster.proposeUntilCommitted(leader, COMMAND);
+                return snapshotIndex() > before;
+            });
+        }
+    }
+
+    private long snapshotIndex() {
+        return cluster.log(leader).status().snapshotIndex();
+    }
+
+    private void awaitCaughtUp(Member member) {
+        long index = cluster.state(leader).appliedIndex();
+        cluster.await("it has caught up", () -> cluster.state(member).appliedIndex() >= index);
+        assertThat(cluster.state(member).tape()).isEqualTo(cluster.state(leader).tape());
+    }
+
+    /// While Ratis replaces the list of members, it falls back to an earlier one, and an election would use that.
+    @Test
+    void snapshotWithTheSameMembersDoesNotReplaceTheirList() throws IOException {
+        beginSlowTransfer();
+        RaftServer.Division division = ((RatisConsensus) cluster.log(follower)).division;
+        RaftConfiguration before = division.getRaftConf();
+
+        toFollower.limit(Integer.MAX_VALUE);
+        awaitCaughtUp(follower);
+
+        assertThat(division.getRaftConf()).isSameAs(before);
+    }
+}

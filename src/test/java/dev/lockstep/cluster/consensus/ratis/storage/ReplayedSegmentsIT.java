@@ -1,0 +1,90 @@
+package dev.lockstep.cluster.consensus.ratis.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.ConsensusStatus;
+import dev.lockstep.cluster.consensus.ratis.RatisCluster;
+import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A long log is replayed without staying in memory.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+final class ReplayedSegmentsIT {
+    private static final int ENTRIES = 300;
+    private static final int AT_ONCE = 50;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void replayedSegmentsAreDroppedFromMemory() throws Exception {
+        try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
+            startAll(cluster);
+            Bytes command = Bytes.utf8("x".repeat(1000));
+            Member one = cluster.founders().getFirst();
+            cluster.proposeUntilCommitted(one, command);
+            // Some may fail on a busy machine.
+            while (cluster.state(one).appliedIndex() < ENTRIES) {
+                List<CompletableFuture<Long>> proposals = Stream.generate(
+                                () -> cluster.log(one).propose(command))
+                        .limit(AT_ONCE)
+                        .toList();
+                cluster.awaitEnded("the proposals", proposals);
+            }
+            // One that comes back to its leader closes no segment: nothing else would drop those it reads.
+            Member back = cluster.founders().stream()
+                    .filter(member -> cluster.log(member).status().role() != ConsensusStatus.RaftRole.LEADER)
+                    .findFirst()
+                    .orElseThrow();
+            cluster.proposeToAll("the last one");
+            cluster.stop(back);
+            long replayed = ReplayedSegments.lastIndex(cluster.directory(back).resolve("current"));
+            cluster.startFrom(back, 0);
+            cluster.await("all is applied", () -> cluster.state(back).appliedIndex() >= ENTRIES);
+            RaftLog log = ((RatisConsensus) cluster.log(back)).division.getRaftLog();
+            assertThat(segments(log, replayed)).hasSizeGreaterThan(50);
+            cluster.proposeUntilCommitted(back, command);
+            // Segments of this run are not counted: Ratis drops them when it closes the next one.
+            cluster.await("no replayed segment is in memory", () -> !isAnyCached(segments(log, replayed)));
+        }
+    }
+
+    private static void startAll(RatisCluster cluster) throws Exception {
+        for (Member member : cluster.founders()) {
+            cluster.start(member);
+        }
+    }
+
+    private static Set<Object> segments(RaftLog log, long lastIndex) throws ReflectiveOperationException {
+        Object cache =
+                ReplayedSegments.method(log.getClass(), "getRaftLogCache").invoke(log);
+        Set<Object> segments = new HashSet<>();
+        for (long index = log.getStartIndex(); index <= lastIndex; index++) {
+            segments.add(ReplayedSegments.method(cache.getClass(), "getSegment", long.class)
+                    .invoke(cache, index));
+        }
+        return segments;
+    }
+
+    private static boolean isAnyCached(Set<Object> segments) throws ReflectiveOperationException {
+        for (Object segment : segments) {
+            if ((Boolean)
+                    ReplayedSegments.method(segment.getClass(), "hasCache").invoke(segment)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.lockstep.cluster.consensus.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.consensus.ratis.RatisCluster;
+import dev.lockstep.cluster.link.PeerLines;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.junit.jupiter.api.Test;
+
+/// What a node learns when it calls another one.
+final class PeerPortIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /// Nodes of a cluster start one after the other: the first has called the others in vain, and calls again.
+    @Test
+    void nodeIsReachedAsSoonAsItListens() throws Exception {
+        List<Member> members = RatisCluster.members(2, List.of());
+        Member late = members.get(1);
+        try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
+                PeerPort called = new PeerPort(late, null, new AddressBook())) {
+            called.trust(_ -> true);
+            called.serve("echo", (_, _, request) -> request);
+            assertThatThrownBy(() -> ask(caller, late))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage(late.address() + ": Connection refused");
+
+            called.listen();
+            // One more call may fail with the first; gRPC by itself would refuse all calls for a second.
+            try {
+                assertThat(ask(caller, late)).isEqualTo(Bytes.utf8("hello"));
+            } catch (IOException withTheFirst) {
+                assertThat(ask(caller, late)).isEqualTo(Bytes.utf8("hello"));
+            }
+        }
+    }
+
+    @Test
+    void silentNodeIsReportedInPlainWords() throws Exception {
+        List<Member> members = RatisCluster.members(2, List.of());
+        CountDownLatch end = new CountDownLatch(1);
+        try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
+                PeerPort called = new PeerPort(members.getLast(), null, new AddressBook())) {
+            called.trust(_ -> true);
+            called.serve("silent", (_, _, request) -> {
+                try {
+                    end.await();
+                } catch (InterruptedException closed) {
+                    Thread.currentThread().interrupt();
+                }
+                return request;
+            });
+            called.listen();
+            Target target = Target.of(members.getLast());
+            assertThatThrownBy(() ->
+                            Futures.await(caller.call(target, "silent", Bytes.EMPTY, Duration.ofMillis(100)), PATIENCE))
+                    .hasMessage(members.getLast().address() + ": no answer in time");
+        } finally {
+            end.countDown();
+        }
+    }
+
+    /// One that joins listens, stops, and starts as a node on the same port.
+    @Test
+    void portIsFreeOnceItIsClosed() throws Exception {
+        Member self = RatisCluster.members(1, List.of()).getFirst();
+        for (int i = 0; i < 100; i++) {
+            port(self, PeerBuild.own(self.node())).close();
+            try (ServerSocket next = new ServerSocket()) {
+                next.bind(new InetSocketAddress(
+                        self.address().host(), self.address().port()));
+                assertThat(next.isBound()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void buildsThatCannotWorkTogetherSayWhichOneIsToBeUpgraded() throws Exception {
+        List<Member> members = RatisCluster.members(2, List.of());
+        Member older = members.getFirst();
+        Member newer = members.getLast();
+        String why = "node1 runs Lockstep 1.0, which cannot work with 3.0 on node2: upgrade node1";
+        try (PeerPort old = port(older, new PeerBuild(1, 1, "node1", "1.0"));
+                PeerPort current = port(newer, new PeerBuild(3, 2, "node2", "3.0"))) {
+            assertThatThrownBy(() -> ask(old, newer)).hasMessageContaining(why);
+            assertThatThrownBy(() -> ask(current, older)).hasMessageContaining(why);
+            assertThat(current.misfits()).containsExactly(why);
+            assertThat(old.misfits()).containsExactly(why);
+        }
+        try (PeerPort upgraded = port(older, new PeerBuild(2, 1, "node1", "2.0"));
+                PeerPort current = port(newer, new PeerBuild(3, 2, "node2", "3.0"))) {
+            assertThat(ask(upgraded, newer)).isEqualTo(Bytes.utf8("hello"));
+            assertThat(ask(current, older)).isEqualTo(Bytes.utf8("hello"));
+            assertThat(current.misfits()).isEmpty();
+        }
+    }
+
+    /// The first release has no such header.
+    @Test
+    void callerThatTellsNoBuildIsServed() {
+        assertThat(PeerBuild.of(new Metadata())).isNull();
+    }
+
+    private static PeerPort port(Member self, PeerBuild build) throws IOException {
+        PeerPort port =
+                new PeerPort(self, self.address(), build, null, new AddressBook(), new PeerLines(System::nanoTime));
+        port.serve("echo", (_, _, request) -> request);
+        port.listen();
+        return port;
+    }
+
+    private static Bytes ask(PeerPort caller, Member called) throws IOException, InterruptedException {
+        return Futures.await(caller.call(Target.of(called), "echo", Bytes.utf8("hello"), PATIENCE), PATIENCE);
+    }
+}

@@ -1,0 +1,211 @@
+package dev.lockstep.cluster.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.state.DurableFiles;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The marker is no file where it need not be one. It comes back where it was, and nowhere else.
+@SuppressWarnings("NullAway.Init") // made before each test
+final class FolderMarkerTest {
+    private static final RelativePath STAGED = RelativePath.of(".lockstep/staged");
+
+    @TempDir
+    private Path home;
+
+    private Path place;
+    private Path hidden;
+    private FolderMarker marker;
+
+    @BeforeEach
+    void make() throws IOException {
+        place = Files.createDirectories(home.resolve("folder"));
+        hidden = Files.createDirectories(home.resolve("state"));
+        marker = new FolderMarker(
+                new UUID(1, 2), new NodeId("node1"), new StoreId("00112233445566ff"), Optional.of(hidden));
+    }
+
+    private UserDefinedFileAttributeView attributes() {
+        return Files.getFileAttributeView(place, UserDefinedFileAttributeView.class);
+    }
+
+    @Test
+    void markerIsNoFile() throws Exception {
+        assertThat(FolderMarker.read(place)).isEmpty();
+        assertThat(FolderMarker.isIn(place)).isFalse();
+        marker.write(new DurableFiles(), place, hidden);
+        assertThat(FolderMarker.read(place)).contains(marker);
+        assertThat(FolderMarker.isIn(place)).isTrue();
+        assertThat(place).isEmptyDirectory();
+    }
+
+    @Test
+    void stateDirectoryOfAnotherFolderIsRecognized() throws Exception {
+        marker.write(new DurableFiles(), place, hidden);
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
+
+        writeIdentity(marker.cluster(), marker.node());
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
+
+        writeIdentity(new UUID(3, 4), marker.node());
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
+
+        writeIdentity(marker.cluster(), new NodeId("node2"));
+        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
+    }
+
+    /// With another store than the marker has, as after a kill during the renewal of a key.
+    private void writeIdentity(UUID cluster, NodeId node) throws IOException {
+        Member self = new Member(node, new StoreId("ffeeddccbbaa9988"), new Address("127.0.0.1", 8001));
+        new Identity(cluster, self, List.of(self), 0).write(new DurableFiles(), hidden);
+    }
+
+    /// A kill may leave the attribute beside the file.
+    @Test
+    void fileOfAnOlderBuildBecomesAnAttribute() throws Exception {
+        String old = "# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
+                + "cluster " + marker.cluster() + "\nnode node1\nstore 00112233445566ff\n";
+        for (String name : List.of(".lockstep", ".lockstep/marker")) {
+            Path file = place.resolve(name);
+            Files.createDirectories(Objects.requireNonNull(file.getParent()));
+            Files.writeString(file, old);
+            for (int kills = 0; kills < 2; kills++) {
+                assertThat(FolderMarker.read(place))
+                        .contains(new FolderMarker(marker.cluster(), marker.node(), marker.store(), Optional.empty()));
+                marker.write(new DurableFiles(), place, hidden);
+                assertThat(file).doesNotExist();
+                assertThat(FolderMarker.read(place)).contains(marker);
+                Files.writeString(file, old);
+            }
+            Files.delete(file);
+        }
+    }
+
+    @Test
+    void markerComesBackInTheSameDirectoryOnly() throws Exception {
+        marker.write(new DurableFiles(), place, hidden);
+        try (FolderRoot folder = NativeFolderRoot.open(place);
+                FolderRoot state = NativeFolderRoot.open(hidden)) {
+            MarkerKeeper keeper = new MarkerKeeper(marker, folder, state, List.of());
+            attributes().delete("lockstep");
+            keeper.restore();
+            assertThat(FolderMarker.read(place)).contains(marker);
+
+            // As `cp -a` brings it from the folder of another node.
+            new FolderMarker(
+                            marker.cluster(),
+                            new NodeId("other"),
+                            new StoreId("0".repeat(marker.store().value().length())),
+                            Optional.empty())
+                    .write(folder, state);
+            keeper.restore();
+            assertThat(FolderMarker.read(place)).contains(marker);
+
+            attributes().delete("lockstep");
+            Files.move(place, home.resolve("away"));
+            keeper.restore();
+            Files.createDirectory(place);
+            keeper.restore();
+            assertThat(FolderMarker.read(place)).isEmpty();
+            assertThat(FolderMarker.read(home.resolve("away"))).isEmpty();
+        }
+    }
+
+    /// Where the staged files are in the folder, whoever empties it removes them too.
+    @Test
+    void directoriesOfStagedFilesComeBack() throws Exception {
+        marker.write(new DurableFiles(), place, hidden);
+        try (FolderRoot folder = NativeFolderRoot.open(place)) {
+            MarkerKeeper keeper = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
+            assertThat(folder.isMarked()).isTrue();
+            keeper.restore();
+            assertThat(place.resolve(".lockstep/staged")).isEmptyDirectory();
+            assertThat(Files.getPosixFilePermissions(place.resolve(".lockstep")))
+                    .hasSize(3);
+            Files.delete(place.resolve(".lockstep/staged"));
+            keeper.restore();
+            assertThat(place.resolve(".lockstep/staged")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void markerIsAFileWhereTheFileSystemHasNoAttributes() throws Exception {
+        try (FolderRoot folder = withoutAttributes(place);
+                FolderRoot state = withoutAttributes(hidden)) {
+            MarkerKeeper beside = new MarkerKeeper(marker, folder, state, List.of());
+            MarkerKeeper inside = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
+            Path file = place.resolve(".lockstep");
+            for (int removals = 0; removals < 2; removals++) {
+                assertThat(folder.isMarked()).isFalse();
+                beside.restore();
+                assertThat(file).isRegularFile();
+                assertThat(folder.isMarked()).isTrue();
+                assertThat(FolderMarker.read(place)).contains(marker);
+                Files.delete(file);
+            }
+            inside.restore();
+            assertThat(file.resolve("marker")).isRegularFile();
+            assertThat(file).isDirectoryNotContaining("glob:**.new");
+            assertThat(folder.isMarked()).isTrue();
+            assertThat(FolderMarker.read(place)).contains(marker);
+            assertThat(attributes().list()).isEmpty();
+        }
+    }
+
+    private static FolderRoot withoutAttributes(Path directory) throws IOException {
+        return (FolderRoot) Proxy.newProxyInstance(
+                FolderRoot.class.getClassLoader(),
+                new Class<?>[] {FolderRoot.class},
+                new WithoutAttributes(NativeFolderRoot.open(directory)));
+    }
+
+    /// A real root on a file system that is taken for a poorer one.
+    private record WithoutAttributes(FolderRoot root) implements InvocationHandler {
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            switch (method.getName()) {
+                case "marker" -> {
+                    return null;
+                }
+                case "setMarker" -> throw FolderException.of(Errno.UNSUPPORTED, "write the marker of", root);
+                case "isMarked" -> {
+                    return InvocationHandler.invokeDefault(proxy, method);
+                }
+                case "rename" -> {
+                    Object[] given = Objects.requireNonNull(arguments);
+                    given[1] = ((WithoutAttributes) Proxy.getInvocationHandler(given[1])).root;
+                }
+                default -> {}
+            }
+            try {
+                return method.invoke(root, arguments);
+            } catch (InvocationTargetException refused) {
+                throw refused.getCause();
+            }
+        }
+    }
+}

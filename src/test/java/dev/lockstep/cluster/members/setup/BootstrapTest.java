@@ -1,0 +1,188 @@
+package dev.lockstep.cluster.members.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.members.setup.BootstrapScene.Machine;
+import dev.lockstep.effort.Effort;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class BootstrapTest {
+    /// Enough for several attempts of each machine.
+    private static final int ROUNDS = 150;
+
+    @TempDir
+    private Path home;
+
+    static IntStream seeds() {
+        return IntStream.range(0, Effort.of(5, 50, 2000));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void fiveMachinesFormOneClusterDespiteCutsKillsAndALostDisk(int seed) throws Exception {
+        Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        try (BootstrapScene scene = new BootstrapScene(home, 5, 3 + random.nextInt(3))) {
+            boolean mayLoseDisk = true;
+            for (int burst = 0; burst < 150; burst++) {
+                Machine machine = scene.machines.get(random.nextInt(5));
+                int trouble = random.nextInt(100);
+                machine.isCutOff = trouble < 5;
+                if (trouble >= 95) {
+                    machine.kill();
+                } else if (mayLoseDisk && (trouble == 94 || (machine.isMember() && trouble > 60))) {
+                    machine.loseDisk();
+                    mayLoseDisk = false;
+                }
+                for (int steps = random.nextInt(25); steps > 0; steps--) {
+                    machine.step();
+                    assertThat(scene.clusters()).hasSizeLessThan(2);
+                }
+            }
+            scene.machines.forEach(machine -> machine.isCutOff = false);
+            scene.run(ROUNDS);
+            assertOneCluster(scene);
+        }
+    }
+
+    @Test
+    void answerOfAFounderThatHasLostItsDiskSinceFoundsNothing() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Machine first = scene.machines.get(0);
+            Machine second = scene.machines.get(1);
+            scene.run(1);
+            becomeMember(first);
+            while (!second.hasHeardMember) {
+                second.step();
+            }
+            first.loseDisk();
+            becomeMember(first);
+            scene.run(ROUNDS);
+            assertOneCluster(scene);
+        }
+    }
+
+    @Test
+    void twoNewDisksBesideAMemberThatIsCutOffFoundNothing() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            scene.run(ROUNDS);
+            scene.machines.get(0).loseDisk();
+            scene.machines.get(1).loseDisk();
+            scene.machines.get(2).isCutOff = true;
+            scene.run(ROUNDS);
+            assertThat(scene.machines).map(Machine::isMember).containsExactly(false, false, true);
+            assertThat(scene.machines.getFirst().told).contains("10.0.0.3:8001");
+        }
+    }
+
+    @Test
+    void listedMachineThatIsNoFounderHasToAnswerToo() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 4, 4)) {
+            scene.machines.getLast().isCutOff = true;
+            assertWaiting(scene, "10.0.0.4:8001");
+        }
+    }
+
+    @Test
+    void folderThatHasBelongedToAClusterPreventsFounding() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            scene.machines.getLast().markedFor = Optional.of(new UUID(1, 2));
+            assertWaiting(scene, "the folder of web3 has belonged to a cluster");
+        }
+    }
+
+    @Test
+    void folderOfAnotherClusterDoesNotJoin() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 4, 3)) {
+            Machine last = scene.machines.getLast();
+            last.markedFor = Optional.of(new UUID(1, 2));
+            scene.run(ROUNDS);
+            assertThat(last.isMember()).isFalse();
+            assertThat(last.told).contains("correct --folder or --with");
+        }
+    }
+
+    @Test
+    void anotherSecretIsRefused() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            scene.machines.getLast().secret = new Secret(Files.writeString(home.resolve("other"), "o".repeat(32)));
+            assertWaiting(scene, "no secret in common");
+        }
+    }
+
+    @Test
+    void foundersNeedTheSameList() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Machine last = scene.machines.getLast();
+            last.listed = new Bootstrap.Listed("another list", last.listed.addresses());
+            assertWaiting(scene, "web3 was given --with another list");
+        }
+    }
+
+    @Test
+    void machinesThatOnlyJoinFoundNothing() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Bootstrap.Listed usual = scene.machines.getFirst().listed;
+            Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true);
+            scene.machines.forEach(machine -> machine.listed = joining);
+            assertWaiting(scene, "waiting for a member among the list");
+        }
+    }
+
+    @Test
+    void foundersDoNotCountOnAMachineThatOnlyJoins() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            Machine last = scene.machines.getLast();
+            last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);
+            assertWaiting(scene, "web3 was given --with the list --join-only");
+        }
+    }
+
+    @Test
+    void foundersNeedDifferentNames() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
+            scene.machines.getLast().name = new NodeId("web1");
+            assertWaiting(scene, "two machines are called web1");
+        }
+    }
+
+    @Test
+    void machineWithTwoAddressesCountsOnce() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 2, 2)) {
+            for (Machine machine : scene.machines) {
+                var two = machine.listed.addresses().get();
+                machine.listed = new Bootstrap.Listed("a,b,b", () -> List.of(two.get(0), two.get(1), two.get(1)));
+            }
+            assertWaiting(scene, "fewer than the 3 machines");
+        }
+    }
+
+    private static void becomeMember(Machine machine) throws InterruptedException {
+        for (int step = 0; step < ROUNDS && !machine.isMember(); step++) {
+            machine.step();
+        }
+        assertThat(machine.isMember()).as(machine.told).isTrue();
+    }
+
+    private static void assertOneCluster(BootstrapScene scene) {
+        assertThat(scene.machines)
+                .allSatisfy(one -> assertThat(one.isMember()).as(one.told).isTrue());
+        assertThat(scene.clusters()).hasSize(1);
+    }
+
+    private static void assertWaiting(BootstrapScene scene, String reason) throws InterruptedException {
+        scene.run(ROUNDS);
+        assertThat(scene.clusters()).isEmpty();
+        assertThat(scene.machines.getFirst().told).contains(reason);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.lockstep.disk.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.content.read.OpenContent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class OldContentsTest {
+    @TempDir
+    Path directory;
+
+    private StoreScene scene;
+    private ContentStore store;
+
+    @BeforeEach
+    void open() throws IOException {
+        scene = new StoreScene(directory, root -> root);
+        store = scene.store;
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        scene.close();
+    }
+
+    private static Bytes content(int number) {
+        return Bytes.utf8("content %3d".formatted(number));
+    }
+
+    private void keep(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            store.keepHistory(Digest.of(content(i)), content(i));
+        }
+    }
+
+    private List<Integer> kept(int of) {
+        return IntStream.range(0, of)
+                .filter(i -> Files.exists(directory.resolve("state/history/" + Digest.of(content(i)))))
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void aStagedContentBecomesHistory() throws IOException {
+        Digest digest = Digest.of(content(1));
+        store.stage(digest, content(1));
+        store.stagedToHistory(digest);
+        store.stagedToHistory(Digest.of(content(2)));
+
+        assertThat(store.hasStaged(digest)).isFalse();
+        assertThat(kept(3)).containsExactly(1);
+        assertThat(store.has(digest)).isTrue();
+    }
+
+    /// Every revision that is replaced is asked for among the staged ones, also if it was placed.
+    @Test
+    void onlyWhatWasStagedMayBeCountedOn() throws IOException {
+        Digest placed = aPlacedContent();
+        store.stagedToHistory(placed);
+        assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
+        store.stage(placed, content(0));
+        store.stagedToHistory(placed);
+        assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
+    }
+
+    /// What the clock of the file system dates before the store was opened may have been there before.
+    private Digest aPlacedContent() throws IOException {
+        for (int i = 0; ; i++) {
+            keep(i);
+            for (OldContent one : store.old().after(null, 10_000)) {
+                if (one.wasPlaced()) {
+                    return one.digest();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aDamagedContentIsNotOpened() throws IOException {
+        Content.File content =
+                new Content.File(Digest.of(content(0)), content(0).size());
+        keep(1);
+        try (OpenContent open = store.openVerified(content)) {
+            assertThat(open).isNotNull();
+        }
+        Files.writeString(directory.resolve("state/history/" + content.digest()), "content  1!");
+        assertThat(store.openVerified(content)).isNull();
+    }
+
+    @Test
+    void anUnnamedContentLeavesNothingBehind() throws IOException {
+        Content.File content =
+                new Content.File(Digest.of(content(0)), content(0).size());
+        try (Receiver receiver = store.receive(content)) {
+            receiver.write(content(0).buffer());
+            try (OpenContent open = receiver.finishUnnamed()) {
+                ByteBuffer read = ByteBuffer.allocate(20);
+                open.read(read, 0);
+                assertThat(Bytes.copyOf(read.flip())).isEqualTo(content(0));
+            }
+        }
+        assertThat(directory.resolve("state/staged")).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,40 @@
+package dev.lockstep.disk.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class UnsentLinesTest {
+    @TempDir
+    Path home;
+
+    @Test
+    void nextRunContinuesAfterTheSentLinesAndBeforeATornRecord() throws IOException {
+        Path file = home.resolve("undone-index/unsent");
+        try (NativeFolderRoot state = NativeFolderRoot.open(home)) {
+            UnsentLines first = new UnsentLines(state);
+            for (String line : List.of("one", "two", "three")) {
+                first.add(Bytes.utf8(line));
+            }
+            first.sent(first.oldest(2, 100));
+            Files.write(file, new byte[21], StandardOpenOption.APPEND);
+
+            new UnsentLines(state).add(Bytes.utf8("four"));
+
+            UnsentLines last = new UnsentLines(state);
+            UnsentLines.Batch rest = last.oldest(9, 100);
+            assertThat(last.count()).isEqualTo(2);
+            assertThat(rest.lines()).containsExactly(Bytes.utf8("three"), Bytes.utf8("four"));
+            last.sent(rest);
+            assertThat(file).doesNotExist();
+        }
+    }
+}

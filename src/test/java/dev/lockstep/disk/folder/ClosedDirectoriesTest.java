@@ -1,0 +1,114 @@
+package dev.lockstep.disk.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the owner of a directory without the permission to write may do there. Root could do all of it anyway, so its
+/// thread acts as another user.
+@SuppressWarnings("restricted") // the system is called itself
+final class ClosedDirectoriesTest {
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void make() throws IOException {
+        Files.createDirectories(home.resolve("closed/below"));
+        Files.createDirectories(home.resolve("other/moved"));
+        Files.writeString(home.resolve("closed/old"), "old");
+        Files.writeString(home.resolve("new"), "new");
+        OrdinaryUser.own(home);
+        for (String directory : new String[] {"closed/below", "closed", "other/moved", "other"}) {
+            Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString("r-xr-xr-x"));
+        }
+    }
+
+    @AfterEach
+    void open() throws IOException {
+        for (String directory : new String[] {"closed", "other"}) {
+            Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    private interface Act {
+        void on(NativeFolderRoot root) throws Exception;
+    }
+
+    private void asUser(Act act) throws Exception {
+        OrdinaryUser.run(() -> {
+            try (NativeFolderRoot root = NativeFolderRoot.open(home)) {
+                act.on(root);
+            }
+            return null;
+        });
+    }
+
+    private void assertClosed(String... directories) throws IOException {
+        for (String directory : directories) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve(directory))))
+                    .as(directory)
+                    .isEqualTo("r-xr-xr-x");
+        }
+    }
+
+    @Test
+    void namesComeAndGo() throws Exception {
+        asUser(root -> {
+            assertThatThrownBy(() -> Files.createFile(home.resolve("closed/by-hand")))
+                    .isInstanceOf(IOException.class);
+            root.rename(RelativePath.of("new"), root, RelativePath.of("closed/new"), RenameMode.NO_REPLACE);
+            root.unlink(RelativePath.of("closed/old"));
+            root.mkdir(RelativePath.of("closed/made"), 0555);
+            root.symlink(Bytes.utf8("new"), RelativePath.of("closed/link"));
+            root.rmdir(RelativePath.of("closed/below"));
+        });
+        assertThat(home.resolve("closed/new")).hasContent("new");
+        assertThat(home.resolve("closed").toFile().list()).containsExactlyInAnyOrder("new", "made", "link");
+        assertClosed("closed", "closed/made");
+    }
+
+    @Test
+    void directoryGetsAnotherParent() throws Exception {
+        asUser(root -> root.rename(
+                RelativePath.of("other/moved"), root, RelativePath.of("closed/moved"), RenameMode.NO_REPLACE));
+        assertClosed("closed", "closed/moved", "other");
+        asUser(root -> root.rename(
+                RelativePath.of("closed/moved"), root, RelativePath.of("closed/below"), RenameMode.EXCHANGE));
+        assertClosed("closed", "closed/moved", "closed/below");
+    }
+
+    /// The first directory is open by the time when the second one turns out to be somebody else's.
+    @Test
+    void directoryOfSomebodyElseStaysClosedAndSoDoesTheOther() throws Exception {
+        Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);
+        Files.setAttribute(home.resolve("other"), "unix:uid", 0);
+        asUser(root -> assertThatThrownBy(() -> root.rename(
+                        RelativePath.of("closed/old"), root, RelativePath.of("other/old"), RenameMode.NO_REPLACE))
+                .isInstanceOfSatisfying(
+                        FolderException.class,
+                        refused -> assertThat(refused.errno()).isEqualTo(Errno.PERMISSION)));
+        assertClosed("closed", "other");
+    }
+
+    @Test
+    void whatFailsLeavesThemClosed() throws Exception {
+        asUser(root -> assertThatThrownBy(() ->
+                        root.rename(RelativePath.of("new"), root, RelativePath.of("closed/old"), RenameMode.NO_REPLACE))
+                .isInstanceOfSatisfying(
+                        FolderException.class,
+                        refused -> assertThat(refused.errno()).isEqualTo(Errno.EXISTS)));
+        assertClosed("closed");
+    }
+}

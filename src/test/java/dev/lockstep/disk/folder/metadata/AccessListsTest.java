@@ -1,0 +1,114 @@
+package dev.lockstep.disk.folder.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class AccessListsTest {
+    private static final String PAYROLL = "u::rw,u:games:r,g::-,m::r,o::-";
+
+    @Test
+    void listsFollowTheNameOfTheGroup() {
+        String replicated = AccessLists.parse(PAYROLL).behind("staff");
+        assertThat(replicated).isEqualTo("staff," + PAYROLL);
+        assertThat(AccessLists.groupIn(replicated)).isEqualTo("staff");
+        assertThat(AccessLists.in(replicated)).hasToString(PAYROLL);
+        assertThat(AccessLists.groupIn("," + PAYROLL)).isEmpty();
+        assertThat(AccessLists.in("," + PAYROLL)).hasToString(PAYROLL);
+    }
+
+    @Test
+    void nameWithCommaIsNoList() {
+        for (String name : new String[] {"staff", "sales, EMEA", "a,u:games", "a,u:games:q", "a,", ""}) {
+            assertThat(AccessLists.groupIn(name)).isEqualTo(name);
+            assertThat(AccessLists.in(name).isEmpty()).as(name).isTrue();
+        }
+    }
+
+    @Test
+    void whatCannotBeReadAgainIsNotReplicated() {
+        assertThat(AccessLists.parse(PAYROLL).behind("a,b"))
+                .as("a group with a comma")
+                .isEqualTo("a,b");
+        String many =
+                IntStream.range(0, 30).mapToObj(one -> "u:user" + one + ":r").collect(Collectors.joining(","));
+        assertThat(AccessLists.parse("u::rw,g::r,m::r,o::-," + many).behind("staff"))
+                .isEqualTo("staff");
+    }
+
+    @Test
+    void kernelsFormIsReadAsItIsWritten() {
+        for (String text : new String[] {"u::rwx,u:10:-,u:5:r,g::rw,g:60:wx,m::rwx,o::x", "u::rw,g::r,m::r,o::-"}) {
+            AccessList list = AccessLists.parse(text).access();
+            assertThat(AccessList.decode(list.encode())).hasToString(text).isEqualTo(list);
+        }
+        assertThat(AccessList.NONE.encode().remaining()).isEqualTo(4);
+    }
+
+    @Test
+    void inLongListsAllWhoAreNamedAreOneWithoutName() {
+        String many = IntStream.range(0, AccessList.RULES_MAX)
+                .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
+                .collect(Collectors.joining(","));
+        AccessList list = AccessLists.parse("u::rw,g::rw,m::rw,o::r," + many).access();
+        assertThat(AccessList.decode(list.encode())).hasToString("u::rw,u:-1:r,g::rw,m::rw,o::r");
+    }
+
+    /// By user, group and mask, as the kernel checks them.
+    @Test
+    void nobodyHasMoreWhereThereAreNoLists() {
+        Map<String, Integer> modes = Map.of(
+                PAYROLL,
+                0600,
+                "u::rw,u:games:-,g::r,m::r,o::r",
+                0600,
+                "u::rwx,g::rwx,g:staff:rx,m::rwx,o::x",
+                0771,
+                "u::rwx,g::rx,g:staff:rwx,m::rwx,o::rx",
+                0755,
+                "u::rwx,g::rx,g:interns:-,m::rwx,o::rx",
+                0750,
+                "u::rw,u:games:rw,g::rw,m::r,o::-",
+                0640);
+        modes.forEach(
+                (text, mode) -> assertThat(AccessLists.parse(text).access().modeAlone())
+                        .as(text)
+                        .isEqualTo(mode));
+    }
+
+    @Test
+    void modeSetWithoutTheListLimitsTheList() {
+        AccessList payroll = AccessLists.parse(PAYROLL).access();
+        assertThat(payroll.under(0600)).isEqualTo(payroll);
+        assertThat(payroll.under(0700)).hasToString("u::rwx,u:games:r,g::-,m::r,o::-");
+        assertThat(payroll.under(0604)).hasToString("u::rw,u:games:r,g::-,m::r,o::r");
+        AccessList shared =
+                AccessLists.parse("u::rw,u:games:rw,g::rw,m::rw,o::r").access();
+        assertThat(shared.modeAlone()).isEqualTo(0664);
+        assertThat(shared.under(0600)).hasToString("u::rw,u:games:rw,g::-,m::-,o::-");
+    }
+
+    @Test
+    void membersOfAGroupThatIsMissingGetNoMore() {
+        AccessList list =
+                AccessLists.parse("u::rw,u:games:r,g::r,g:interns:-,m::r,o::r").access();
+        assertThat(list.translated(who -> who.equals("u:games") ? "u:5" : ""))
+                .hasToString("u::rw,u:5:r,g::r,m::r,o::-");
+        assertThat(list.translated(who -> who.equals("g:interns") ? "g:60" : ""))
+                .hasToString("u::rw,g::r,g:60:-,m::r,o::r");
+    }
+
+    @Test
+    void whatThisNodeCouldNotSetStaysAgreed() {
+        AccessList agreed = AccessLists.parse("u::rw,u:games:r,u:stranger:rw,g::-,m::rw,o::-")
+                .access();
+        AccessList left = AccessLists.parse("u::rw,u:games:r,g::-,m::rw,o::-").access();
+        AccessList now = AccessLists.parse("u::rw,u:mail:r,g::-,m::r,o::-").access();
+        assertThat(now.completed(agreed, left)).hasToString("u::rw,u:mail:r,u:stranger:rw,g::-,m::r,o::-");
+        assertThat(AccessList.NONE.completed(agreed, AccessList.NONE)).isEqualTo(agreed);
+        assertThat(AccessList.NONE.completed(agreed, left).isEmpty()).isTrue();
+    }
+}

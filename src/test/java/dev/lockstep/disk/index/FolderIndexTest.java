@@ -1,0 +1,160 @@
+package dev.lockstep.disk.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A record is found by its file, disk name, entry and content after any sequence of writes.
+final class FolderIndexTest {
+    private static final int STEPS = 2_000;
+    private static final int FEW = 6;
+
+    private final Random random = new Random(7);
+
+    /// Compares an index that has its records in memory with one that reads them from disk.
+    @Test
+    void recordsInMemoryAreThoseOnDisk(@TempDir Path directory) throws IOException {
+        try (RocksIndexStore store = RocksIndexStore.open(directory)) {
+            FolderIndex index = new FolderIndex(store);
+            for (int step = 0; step < STEPS; step++) {
+                write(index);
+                assertThat(found(index)).as("step %d", step).isEqualTo(found(new FolderIndex(store)));
+                assertThat(index.fileBytes()).as("step %d", step).isEqualTo(recordedBytes(index));
+                if (step % 7 == 0) {
+                    index.close();
+                    index = new FolderIndex(store);
+                }
+            }
+        }
+    }
+
+    @Test
+    void totalOfBytesIsCountedAfterARunOfTheFirstRelease() {
+        MemoryIndexStore store = new MemoryIndexStore();
+        FolderIndex index = new FolderIndex(store);
+        while (index.fileBytes() == 0) {
+            write(index);
+        }
+        index.close();
+        byte[] key = {'n'};
+        store.write(List.of(new IndexStore.Write(
+                key, ByteBuffer.allocate(Long.BYTES).putLong(index.entries()).array())));
+
+        FolderIndex reopened = new FolderIndex(store);
+
+        assertThat(reopened.fileBytes()).isEqualTo(index.fileBytes());
+        assertThat(reopened.entries()).isEqualTo(index.entries());
+        assertThat(store.get(key))
+                .as("totals that would be outdated after a kill")
+                .isNull();
+    }
+
+    private static long recordedBytes(FolderIndex index) {
+        long[] bytes = {0};
+        index.forEach(record -> bytes[0] += record.content() instanceof Content.File file ? file.sizeBytes() : 0);
+        return bytes[0];
+    }
+
+    @Test
+    void readingTogetherFindsTheSameRecordsAsOneByOne(@TempDir Path directory) throws IOException {
+        try (RocksIndexStore store = RocksIndexStore.open(directory)) {
+            FolderIndex index = new FolderIndex(store);
+            List<EntryId> ids =
+                    IntStream.rangeClosed(0, 2 * FEW).mapToObj(EntryId::new).toList();
+            for (int step = 0; step < STEPS; step++) {
+                write(index);
+                assertThat(index.mains(ids).values())
+                        .as("step %d", step)
+                        .containsExactlyInAnyOrderElementsOf(
+                                present(ids.stream().map(index::main)));
+                assertThat(index.below(Inode.ROOT))
+                        .as("step %d", step)
+                        .containsExactlyInAnyOrderElementsOf(present(IntStream.range(0, FEW)
+                                .mapToObj(FolderIndexTest::diskName)
+                                .distinct()
+                                .map(index::at)));
+            }
+        }
+    }
+
+    private static List<IndexRecord> present(Stream<@Nullable IndexRecord> some) {
+        return some.filter(Objects::nonNull).toList();
+    }
+
+    private void write(FolderIndex index) {
+        IndexRecord record = record();
+        switch (random.nextInt(6)) {
+            case 0 -> index.remove(record.inode());
+            case 1 -> {
+                if (!record.inode().equals(inode(1))) {
+                    index.replace(inode(1), record);
+                }
+            }
+            case 2 -> index.putMissing(record);
+            case 3 -> index.putLater(record);
+            default -> index.put(record);
+        }
+    }
+
+    private IndexRecord record() {
+        int file = random.nextInt(FEW);
+        Bytes bytes = Bytes.utf8("content " + random.nextInt(3));
+        boolean isDirectory = file == 0;
+        return new IndexRecord(
+                new EntryId(1 + random.nextInt(FEW)),
+                inode(file),
+                diskName(random.nextInt(FEW)),
+                isDirectory ? new Content.Directory() : new Content.File(Digest.of(bytes), bytes.size()),
+                new Revision(1 + random.nextInt(3), 0),
+                new Attributes(0644, random.nextInt(2), "", ""),
+                random.nextInt(5) == 0,
+                Optional.empty(),
+                new Stamp(isDirectory ? Kind.DIRECTORY : Kind.FILE, 0, file, 0, bytes.size(), 0, 0, 0644, 1, 0, 0),
+                random.nextBoolean());
+    }
+
+    /// The last two are names of one file.
+    private static Inode inode(int number) {
+        return new Inode(0, Math.min(number, FEW - 2), 0, number == FEW - 1 ? 3 : 0);
+    }
+
+    private static DiskName diskName(int number) {
+        return new DiskName(number % 2 == 0 ? Inode.ROOT : inode(0), Name.of("name" + number / 2));
+    }
+
+    private static List<Object> found(FolderIndex index) {
+        List<Object> found = new ArrayList<>(List.of(index.entries()));
+        for (int number = 0; number <= FEW; number++) {
+            found.add(Optional.ofNullable(index.record(inode(number))));
+            found.add(index.names(inode(number)));
+            found.add(index.below(inode(number)));
+            found.add(Optional.ofNullable(index.at(diskName(number))));
+            found.add(Optional.ofNullable(index.main(new EntryId(1 + number))));
+            found.add(index.of(new EntryId(1 + number)));
+            found.add(index.byContent(Digest.of(Bytes.utf8("content " + number)), FEW));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,27 @@
+package dev.lockstep.history.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.history.retention.Edited;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class NameSearchTest {
+    private final Edited edited = new Edited();
+
+    private List<String> search(String text, int limit) {
+        return edited.catalog.read(view -> NameSearch.of(view, text, limit, (_, _) -> true)).stream()
+                .map(NameSearch.Found::path)
+                .toList();
+    }
+
+    /// The names are read by directory, which is another order.
+    @Test
+    void ofEqualNamesTheOlderEntryComesFirst() {
+        for (String path : List.of("a/other", "b/report", "a/report", "a/reports")) {
+            edited.write(path, "text", 0);
+        }
+        assertThat(search("REPORT", 1)).containsExactly("b/report");
+        assertThat(search("report", 5)).containsExactly("b/report", "a/report", "a/reports");
+    }
+}

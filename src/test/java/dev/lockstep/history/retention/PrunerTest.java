@@ -1,0 +1,473 @@
+package dev.lockstep.history.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Retention;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.Receiver;
+import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.RunningTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PrunerTest {
+    private static final Retention ALL = new Retention(Duration.ofDays(1), 1L << 40, 1_000);
+    private static final int BLOCK = 4096;
+    private static final Retention LOW_FLOOR = new Retention(Duration.ofDays(1), 2 * BLOCK, 2, true, true);
+    /// When what was just written is neither fresh nor old.
+    private static final Duration SOON = Duration.ofMinutes(10);
+
+    @TempDir
+    Path directory;
+
+    private final long startMillis = System.currentTimeMillis();
+    private final Edited edited = new Edited();
+
+    private CompletableFuture<Boolean> compared = CompletableFuture.completedFuture(true);
+    private SmallDisk disk;
+    private NativeFolderRoot state;
+    private NativeFolderRoot folder;
+    private RocksIndexStore index;
+    private ContentStore store;
+    private boolean isSyncingFailing;
+    private boolean isOnlyHolder;
+    private Duration later = SOON;
+    private LongFunction<Duration> age = sinceNanos ->
+            Duration.between(Instant.EPOCH.plusNanos(sinceNanos), Instant.now().plus(later));
+
+    @BeforeEach
+    void open() throws IOException {
+        for (String part : List.of("state/staged", "state/history", "folder")) {
+            Files.createDirectories(directory.resolve(part));
+        }
+        state = NativeFolderRoot.open(directory.resolve("state"));
+        folder = NativeFolderRoot.open(directory.resolve("folder"));
+        index = RocksIndexStore.open(directory.resolve("index"));
+        disk = new SmallDisk(state, 1L << 40);
+        store = new ContentStore(disk.root(), folder, new FolderIndex(index));
+        // The clock of files lags by up to a tick. A content from before the opening would count as one of an earlier
+        // run.
+        Instant opened = Instant.now();
+        Path probe = directory.resolve("probe");
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> Files.getLastModifiedTime(Files.writeString(probe, "now"))
+                        .toInstant()
+                        .isAfter(opened));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        index.close();
+        folder.close();
+        state.close();
+    }
+
+    private Pruner pruner(Retention retention) {
+        Pruner pruner = new Pruner(
+                edited.catalog,
+                store,
+                new FolderIndex(index),
+                () -> retention,
+                new Pruner.Holds(
+                        new AwaitedContents(edited.catalog, store.inFolder(), () -> compared),
+                        () -> isSyncingFailing,
+                        contents -> isOnlyHolder ? Set.copyOf(contents) : Set.of()),
+                () -> Instant.now().plus(later),
+                sinceNanos -> age.apply(sinceNanos));
+        store.makesRoom(pruner);
+        return pruner;
+    }
+
+    /// One second after the last change.
+    private long nextMillis() {
+        return startMillis + 1_000L * edited.catalog.appliedIndex();
+    }
+
+    private static String text(String name, int version) {
+        return (name + " " + version + " ").repeat(BLOCK).substring(0, BLOCK);
+    }
+
+    /// Writes versions of a file one second after the other; all but the last become history.
+    private void change(String name, int times) throws IOException {
+        for (int i = 0; i <= times; i++) {
+            edited.write(name, text(name, i), nextMillis());
+            if (i < times) {
+                store.keepHistory(Edited.digest(text(name, i)), Edited.bytes(text(name, i)));
+            }
+        }
+    }
+
+    /// As ramfs, a tmpfs without a limit, and file systems in user space that do not answer the question.
+    @Test
+    void diskThatReportsNoSizeIsNotTakenForFull() throws IOException {
+        change("a", 5);
+        disk.sizeBytes = 0;
+        Pruner pruner = pruner(ALL);
+        pruner.makeRoom(0);
+        assertThat(store.old().after(null, 10_000)).hasSize(5);
+        assertThat(pruner.isRoomShrinking()).isFalse();
+    }
+
+    private void delete(String name, int last) throws IOException {
+        edited.delete(name, nextMillis());
+        store.keepHistory(Edited.digest(text(name, last)), Edited.bytes(text(name, last)));
+    }
+
+    private List<Integer> kept(String name, int of) {
+        return IntStream.range(0, of)
+                .filter(i -> Files.exists(directory.resolve("state/history/" + Edited.digest(text(name, i)))))
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void nothingGoesWithinTheBounds() throws IOException {
+        change("file", 5);
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
+        pruner.makeRoom(0);
+
+        assertThat(kept("file", 5)).hasSize(5);
+        assertThat(pruner.count()).isEqualTo(5);
+        assertThat(pruner.bytes()).isEqualTo(5 * BLOCK);
+    }
+
+    @Test
+    void aBusyFileDoesNotPushOutADeletedOne() throws IOException {
+        change("contract", 0);
+        delete("contract", 0);
+        change("log", 200);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+
+        assertThat(kept("contract", 1)).containsExactly(0);
+        assertThat(kept("log", 200)).hasSize(19).contains(0, 199);
+        assertThat(kept("log", 100)).hasSizeGreaterThan(2);
+    }
+
+    /// What just became history stays for a minute, however busy the file.
+    @Test
+    void youngVersionsDoNotPushOutWhatIsWorthMore() throws IOException {
+        change("contract", 0);
+        delete("contract", 0);
+        change("log", 50);
+        later = Duration.ofSeconds(10);
+        disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+        assertThat(kept("log", 50)).hasSize(50);
+        assertThat(kept("contract", 1)).containsExactly(0);
+    }
+
+    /// After a restart it is not known whether young versions were placed, so not even a full disk removes them.
+    @Test
+    void youngVersionsFromBeforeARestartDoNotPushOutADeletedFile() throws IOException {
+        change("contract", 0);
+        delete("contract", 0);
+        change("log", 50);
+        later = Duration.ofSeconds(10);
+        disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
+        store = new ContentStore(
+                disk.root(),
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(index),
+                () -> Instant.now().plus(later));
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+        assertThat(kept("contract", 1)).containsExactly(0);
+    }
+
+    @Test
+    void theCountIsBoundedAsWell() throws IOException {
+        change("log", 30);
+        pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).makeRoom(0);
+        assertThat(kept("log", 30)).hasSize(7).contains(29);
+    }
+
+    @Test
+    void aContentThatFillsHistoryAloneGoesBeforeOthers() throws IOException {
+        change("file", 3);
+        String large = "film ".repeat(10 * BLOCK);
+        edited.write("film", large, nextMillis());
+        edited.delete("film", nextMillis());
+        store.keepHistory(Edited.digest(large), Edited.bytes(large));
+        pruner(new Retention(Duration.ofDays(1), 8 * BLOCK, 100)).makeRoom(0);
+
+        assertThat(kept("file", 3)).hasSize(3);
+        assertThat(store.has(Edited.digest(large))).isFalse();
+    }
+
+    @Test
+    void whatIsTooOldGoesWhateverItIsWorth() throws IOException {
+        change("file", 2);
+        later = Duration.ofDays(2);
+        pruner(ALL).makeRoom(0);
+        assertThat(kept("file", 2)).isEmpty();
+    }
+
+    /// The node is stopped and started with a clock that is two months ahead.
+    @Test
+    void aWrongClockMakesNothingOld() throws IOException {
+        DurableFiles files = new DurableFiles();
+        RunningTime.open(directory, files, System::nanoTime, InstantSource.system())
+                .close();
+        change("file", 3);
+        later = Duration.ofDays(60);
+        try (RunningTime time = RunningTime.open(
+                directory, files, System::nanoTime, () -> Instant.now().plus(later))) {
+            age = time::since;
+            pruner(ALL).makeRoom(0);
+        }
+        assertThat(kept("file", 3)).hasSize(3);
+    }
+
+    @Test
+    void whatJustBecameHistoryStays() throws IOException {
+        change("file", 3);
+        later = Duration.ofSeconds(10);
+        pruner(new Retention(Duration.ZERO, 0, 0)).makeRoom(0);
+        assertThat(kept("file", 3)).hasSize(3);
+    }
+
+    @Test
+    void whatIsStillToBePlacedStays() throws IOException {
+        change("file", 3);
+        edited.write("copy", text("file", 1), nextMillis());
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        assertThat(kept("file", 3)).containsExactly(1);
+    }
+
+    /// The oldest content, which is removed first, belongs to an entry on the last page of the catalog.
+    @Test
+    void historyOfSeveralPartsIsPrunedWithoutListingItWhole() throws IOException {
+        int unranked = Pruner.PART_CONTENTS + 500;
+        for (int i = 0; i < unranked; i++) {
+            Files.createFile(directory.resolve("state/history/" + Edited.digest("unranked " + i)));
+        }
+        for (int i = 0; i < 600; i++) {
+            edited.write("other" + i, "other", nextMillis());
+        }
+        edited.write("waiting", "unranked 0", nextMillis());
+        change("file", 3);
+
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 4));
+        pruner.makeRoom(0);
+
+        assertThat(disk.wholeListings).isZero();
+        assertThat(pruner.count()).isEqualTo(4);
+        assertThat(kept("file", 3)).hasSize(3);
+        assertThat(store.stands(Edited.digest("unranked 0"))).isTrue();
+    }
+
+    @Test
+    void nothingIsRemovedWhileTheCatalogMayLackCommits() throws IOException {
+        change("file", 3);
+        compared = new CompletableFuture<>();
+        compared.completeExceptionally(new IOException("stopping"));
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        assertThat(kept("file", 3)).hasSize(3);
+    }
+
+    @Test
+    void nothingIsSurplusWhileNothingCanBeMadeDurable() throws IOException {
+        change("file", 3);
+        isSyncingFailing = true;
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        assertThat(kept("file", 3)).hasSize(3);
+    }
+
+    @Test
+    void aFileThatIsNoContentIsLeftAlone() throws IOException {
+        Files.writeString(directory.resolve("state/history/note"), "by somebody");
+        change("file", 1);
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 0, 0));
+        pruner.makeRoom(0);
+        assertThat(pruner.count()).isZero();
+        assertThat(directory.resolve("state/history/note")).exists();
+    }
+
+    // --- small disks ---
+
+    @Test
+    void oldContentsTakeNoMoreRoomThanIsLeftFree() throws IOException {
+        change("file", 20);
+        disk.sizeBytes = 30 * BLOCK;
+        pruner(ALL).makeRoom(0);
+
+        assertThat(kept("file", 20)).hasSize(15);
+        assertThat(disk.freeBytes()).isEqualTo(15 * BLOCK);
+    }
+
+    @Test
+    void historyMayExceedItsFloorByTheSizeOfTheFolder() throws IOException {
+        edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
+        change("log", 20);
+        pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).makeRoom(0);
+        // The floor, the folder, and a last block for each of its two files.
+        assertThat(kept("log", 20)).hasSize(2 + 9 + 2);
+    }
+
+    private void deleteWholeFolder(int files) throws IOException {
+        for (int i = 0; i < files; i++) {
+            change("file" + i, 0);
+        }
+        for (int i = 0; i < files; i++) {
+            delete("file" + i, 0);
+        }
+    }
+
+    @Test
+    void deletedFolderIsKeptAlthoughItFilledMostOfTheDisk() throws IOException {
+        deleteWholeFolder(80);
+        disk.sizeBytes = 100 * BLOCK;
+        Pruner pruner = pruner(LOW_FLOOR);
+        pruner.makeRoom(0);
+        assertThat(pruner.count()).isEqualTo(80);
+        assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
+    }
+
+    @Test
+    void deletedFolderIsPrunedToKeepATenthOfTheDiskFree() throws IOException {
+        deleteWholeFolder(80);
+        Files.write(directory.resolve("state/other"), new byte[15 * BLOCK]);
+        disk.sizeBytes = 100 * BLOCK;
+        Pruner pruner = pruner(LOW_FLOOR);
+        pruner.makeRoom(0);
+        assertThat(disk.freeBytes()).isEqualTo(10 * BLOCK);
+        assertThat(pruner.reach().prunedEarlyBy()).contains(HistoryLimit.DISK);
+    }
+
+    @Test
+    void limitOfAnAdministratorAppliesAndIsReportedAfterARestartUntilTheAge() throws IOException {
+        deleteWholeFolder(10);
+        Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
+        Pruner pruner = pruner(limited);
+        pruner.makeRoom(0);
+        assertThat(pruner.count()).isEqualTo(4);
+        assertThat(pruner(limited).reach().prunedEarlyBy()).contains(HistoryLimit.BYTES);
+        later = Duration.ofDays(2);
+        assertThat(pruner(limited).reach().prunedEarlyBy()).isEmpty();
+    }
+
+    @Test
+    void prunedIntermediateVersionsShortenOnlyTheCompleteRewind() throws IOException {
+        edited.write("first", "first", startMillis - 3_600_000);
+        change("log", 20);
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
+        assertThat(pruner.reach().completeSince()).isEqualTo(startMillis - 3_600_000);
+        pruner.makeRoom(0);
+        assertThat(pruner.reach().completeSince()).isGreaterThanOrEqualTo(startMillis);
+        assertThat(pruner.reach().deletedSince()).isEqualTo(startMillis - 3_600_000);
+        assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
+    }
+
+    private void receive(Bytes content) throws IOException {
+        try (Receiver receiver = store.receive(new Content.File(Digest.of(content), content.size()))) {
+            receiver.write(content.buffer());
+            receiver.finish();
+        }
+    }
+
+    @Test
+    void oldContentsGiveWayToANewOneDownToNone() throws IOException {
+        change("file", 20);
+        later = Duration.ofSeconds(10);
+        // A sixteenth of it is the spare for the log.
+        disk.sizeBytes = 21 * BLOCK * 16 / 15;
+        Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
+        pruner(ALL);
+        receive(large);
+
+        assertThat(store.hasStaged(Digest.of(large))).isTrue();
+        assertThat(kept("file", 20)).isEmpty();
+
+        store.dropStaged(Digest.of(large));
+        change("later", 5);
+        assertThat(kept("later", 5)).hasSize(5);
+    }
+
+    @Test
+    void lastCopyOfTheLastVersionIsNotPrunedForANewFile() throws IOException {
+        isOnlyHolder = true;
+        change("file", 20);
+        disk.sizeBytes = 23 * BLOCK;
+        pruner(ALL);
+
+        assertThatThrownBy(() -> receive(Bytes.utf8("n".repeat(21 * BLOCK)))).isInstanceOf(LackOfRoom.class);
+
+        assertThat(kept("file", 20)).hasSize(1);
+    }
+
+    @Test
+    void nothingGoesForAContentThatDoesNotFitInAnyCase() throws IOException {
+        change("file", 10);
+        disk.sizeBytes = 20 * BLOCK;
+        Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
+        pruner(ALL);
+
+        assertThatThrownBy(() -> receive(large)).isInstanceOf(LackOfRoom.class);
+        assertThat(kept("file", 10)).hasSize(10);
+    }
+
+    @Test
+    void whatAProposalMayCountOnStaysThoughTheDiskIsFull() throws IOException {
+        Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
+        receive(counted);
+        store.stagedToHistory(Digest.of(counted));
+        change("file", 6);
+        later = Duration.ofSeconds(10);
+        disk.sizeBytes = 10 * BLOCK;
+        Pruner pruner = pruner(ALL);
+        pruner.makeRoom(6 * BLOCK);
+
+        assertThat(store.has(Digest.of(counted))).isTrue();
+        assertThat(kept("file", 6)).isEmpty();
+
+        later = SOON;
+        pruner.makeRoom(10 * BLOCK);
+        assertThat(store.has(Digest.of(counted))).isFalse();
+    }
+
+    // --- copies ---
+
+    @Test
+    void onlyWhatIsWorthMoreThanSomethingHereIsCopiedToAFullHistory() throws IOException {
+        change("log", 50);
+        edited.write("contract", "signed", nextMillis());
+        edited.delete("contract", nextMillis());
+        Pruner pruner = pruner(new Retention(Duration.ofDays(1), 10 * BLOCK, 1_000));
+        pruner.makeRoom(0);
+        List<Content.File> gone = IntStream.range(0, 50)
+                .filter(i -> !kept("log", 50).contains(i))
+                .mapToObj(i -> new Content.File(Edited.digest(text("log", i)), BLOCK))
+                .toList();
+        Content.File contract = new Content.File(Edited.digest("signed"), 6);
+
+        assertThat(gone).hasSize(40);
+        assertThat(gone).noneMatch(pruner.welcome(gone));
+        assertThat(pruner.welcome(List.of(contract))).accepts(contract);
+        assertThat(gone).allMatch(pruner(ALL).welcome(gone));
+    }
+}

@@ -1,0 +1,133 @@
+package dev.lockstep.interfaces.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.lockstep.disk.state.ApiSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How commands reach a node of this machine: by its socket, else at its address.
+@Timeout(value = 1, unit = TimeUnit.MINUTES)
+final class CandidateTest {
+    @TempDir
+    private Path data;
+
+    private Path state;
+    private HttpServer byTcp;
+
+    @BeforeEach
+    void announce() throws IOException {
+        state = Files.createDirectories(data.resolve(".lockstep/node1"));
+        byTcp = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        byTcp.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 3);
+            exchange.getResponseBody().write("tcp".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        byTcp.start();
+        Files.writeString(
+                state.resolve("api"), "127.0.0.1:" + byTcp.getAddress().getPort());
+        Files.writeString(state.resolve("node.pid"), ProcessHandle.current().pid() + "\n");
+    }
+
+    @AfterEach
+    void stop() {
+        byTcp.stop(0);
+    }
+
+    private ServerSocketChannel listen() throws IOException {
+        ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(ApiSocket.in(state)));
+        Thread.ofVirtual().start(() -> {
+            while (node.isOpen()) {
+                try (SocketChannel client = node.accept()) {
+                    client.read(ByteBuffer.allocate(1000));
+                    client.write(ByteBuffer.wrap(
+                            "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nunix".getBytes(StandardCharsets.UTF_8)));
+                } catch (IOException closed) {
+                    return;
+                }
+            }
+        });
+        return node;
+    }
+
+    private String whoAnswers() throws IOException {
+        List<Candidate> found = Candidate.announced(data);
+        assertThat(found).hasSize(1);
+        return Objects.requireNonNull(found.getFirst().connect()).get("/").text();
+    }
+
+    @Test
+    void socketComesFirst() throws IOException {
+        try (ServerSocketChannel node = listen()) {
+            assertThat(whoAnswers()).isEqualTo("unix");
+            assertThat(node.isOpen()).isTrue();
+        }
+    }
+
+    @Test
+    void nodeWithoutSocketIsAskedAtItsAddress() throws IOException {
+        assertThat(whoAnswers()).isEqualTo("tcp");
+        // As a killed node leaves it. Nobody accepts: a channel with a waiting thread would close only later.
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(ApiSocket.in(state)))
+                .close();
+
+        assertThat(whoAnswers()).isEqualTo("tcp");
+    }
+
+    @Test
+    void socketOfAnotherUserIsNotUsed() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+        try (ServerSocketChannel node = listen()) {
+            assertThat(node.isOpen()).isTrue();
+            Files.setAttribute(ApiSocket.in(state), "unix:uid", 65_534);
+            assertThat(whoAnswers()).isEqualTo("tcp");
+        }
+    }
+
+    @Test
+    void portOfAnotherUserIsRefused() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can be somebody else");
+        Process stranger = new ProcessBuilder(
+                        "setpriv",
+                        "--reuid=nobody",
+                        "--clear-groups",
+                        "perl",
+                        "-MIO::Socket::INET",
+                        "-e",
+                        "$| = 1; $s = IO::Socket::INET->new(Listen => 1, LocalAddr => '127.0.0.1');"
+                                + " print $s->sockport, \"\\n\"; <STDIN>")
+                .start();
+        try {
+            String port = stranger.inputReader().readLine();
+            Files.writeString(state.resolve("api"), "127.0.0.1:" + port);
+            assertThatThrownBy(this::whoAnswers)
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("neither root nor the service nor you");
+        } finally {
+            stranger.destroy();
+        }
+    }
+}

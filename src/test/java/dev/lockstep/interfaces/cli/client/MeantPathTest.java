@@ -1,0 +1,144 @@
+package dev.lockstep.interfaces.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.lockstep.base.model.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A path is the one that the same words name for any other command, or the one from the top of the folder.
+class MeantPathTest {
+    private static final String MARKER =
+            "cluster 1b4e28ba-2fa1-11d2-883f-0016d3cca427\nnode node1\nstore " + "0123456789abcdef".repeat(2) + "\n";
+
+    @TempDir
+    private Path home;
+
+    private HttpServer node;
+    private ApiClient client;
+
+    /// The folder has `a/b`, `docs/a/b` and `docs/c`, and once had `gone`.
+    @BeforeEach
+    void start() throws IOException {
+        home = home.toRealPath();
+        for (String name : new String[] {"shared", "node2", "other"}) {
+            Files.createDirectories(home.resolve(name).resolve("docs/a"));
+            Files.writeString(
+                    home.resolve(name).resolve(".lockstep"),
+                    name.equals("other") ? MARKER.replace("1b4e", "2b4e") : MARKER);
+        }
+        Files.createDirectories(home.resolve("shared/a"));
+        Files.createFile(home.resolve("shared/a/b"));
+        Files.createFile(home.resolve("shared/docs/a/b"));
+        Files.createFile(home.resolve("shared/docs/c"));
+        Files.createSymbolicLink(home.resolve("link"), home.resolve("shared"));
+        node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        node.createContext(
+                "/v1/status",
+                exchange ->
+                        answer(exchange, 200, "{\"node\":\"node1\",\"folder\":\"" + home.resolve("shared") + "\"}"));
+        node.createContext(
+                "/v1/history/",
+                exchange -> answer(exchange, exchange.getRequestURI().getPath().endsWith("/gone") ? 200 : 404, "{}"));
+        node.start();
+        client = ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));
+    }
+
+    @AfterEach
+    void stop() {
+        node.stop(0);
+    }
+
+    private static void answer(HttpExchange exchange, int status, String body) throws IOException {
+        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(status, bytes.length);
+        exchange.getResponseBody().write(bytes);
+        exchange.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // from elsewhere: the top of the folder
+        "elsewhere, a/b, a/b",
+        "elsewhere, ./a/b, a/b",
+        "elsewhere, a/b/, a/b",
+        "elsewhere, a//./b, a/b",
+        "elsewhere, ., ''",
+        "elsewhere, HOME/shared, ''",
+        "elsewhere, HOME/shared/, ''",
+        "elsewhere, HOME/shared/docs/c, docs/c",
+        "elsewhere, HOME/link/docs/c, docs/c",
+        "elsewhere, HOME/link/docs/../a, a",
+        "elsewhere, HOME/node2/docs/c, docs/c",
+        "elsewhere, ../shared/docs/c, docs/c",
+        // from the directory that the folder is in
+        "., shared/docs/c, docs/c",
+        "., node2/docs/c, docs/c",
+        "., other/docs/c, other/docs/c",
+        // in the folder
+        "shared, docs/c, docs/c",
+        "shared, ., ''",
+        "shared/docs, ., docs",
+        "shared/docs, .., ''",
+        "shared/docs, c, docs/c",
+        "shared/docs, ./c, docs/c",
+        "shared/docs, ./a/b, docs/a/b",
+        "shared/docs, ../a/b, a/b",
+        "shared/docs, docs/c, docs/c",
+        // two meanings: what is or was at the top comes first
+        "shared/docs, a/b, a/b",
+        "shared/docs, gone, gone",
+        "node2/docs, a/b, a/b",
+        "other/docs, c, c",
+    })
+    void pathIsFoundFromWhereItIsTyped(String current, String typed, String path) throws Exception {
+        Files.createDirectories(home.resolve("elsewhere"));
+        assertThat(MeantPath.find(typed.replace("HOME", home.toString()), home.resolve(current), client))
+                .isEqualTo(path);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
+    void pathOutsideIsRefusedWithTheFolder(String typed) {
+        assertThatThrownBy(() -> MeantPath.find(typed.replace("HOME", home.toString()), home.resolve("other"), client))
+                .isInstanceOf(MeantPath.Outside.class)
+                .hasMessageContainingAll(
+                        "is not in the folder of node1, ",
+                        home.resolve("shared").toString());
+    }
+
+    /// The file here is meant, not one of that name in the folder.
+    @Test
+    void fileBesideTheFolderIsNotTakenForOneInIt() throws Exception {
+        Files.createFile(home.resolve("a"));
+        assertThatThrownBy(() -> MeantPath.find("./a", home, client)).isInstanceOf(MeantPath.Outside.class);
+        assertThat(MeantPath.find("a", home, client)).isEqualTo("a");
+    }
+
+    /// With the current directory before it, no system call takes it.
+    @Test
+    void longestPathIsTakenFromTheTop() throws Exception {
+        String longest = "\u6587".repeat(85).concat("/").repeat(16).substring(0, 16 * 86 - 1);
+        assertThat(MeantPath.find(longest, home, client)).isEqualTo(longest);
+    }
+
+    /// As after `lockstep ls` printed it.
+    @Test
+    void bytesThatAreNoTextStay() throws Exception {
+        assertThat(MeantPath.find("docs/\\xff", home.resolve("shared"), client)).isEqualTo("docs/\\xff");
+    }
+}

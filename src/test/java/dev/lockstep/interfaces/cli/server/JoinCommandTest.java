@@ -1,0 +1,27 @@
+package dev.lockstep.interfaces.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.StoreId;
+import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import org.junit.jupiter.api.Test;
+
+final class JoinCommandTest {
+    private static final StoreId SELF = new StoreId("2".repeat(32));
+
+    private static Responses.Roster members(String store, boolean votes) {
+        return ApiClient.read(
+                "{\"members\": [{\"node\": \"server1\", \"store\": \"00aa\", \"votes\": true},"
+                        + " {\"node\": \"server2\", \"store\": \"" + store + "\", \"votes\": " + votes + "}]}",
+                Responses.Roster.class);
+    }
+
+    /// The member list of a node that catches up still has the server that it replaces.
+    @Test
+    void theFormerServerOfThisNameDoesNotCount() {
+        assertThat(JoinCommand.isVoter(members("11aa", true), SELF)).isFalse();
+        assertThat(JoinCommand.isVoter(members(SELF.value(), false), SELF)).isFalse();
+        assertThat(JoinCommand.isVoter(members(SELF.value(), true), SELF)).isTrue();
+    }
+}

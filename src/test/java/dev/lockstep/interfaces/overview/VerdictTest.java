@@ -1,0 +1,622 @@
+package dev.lockstep.interfaces.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.wire.Wire;
+import dev.lockstep.interfaces.overview.MemberFacts.Speed;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/// Which sentence is told, and what it says.
+final class VerdictTest {
+    private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
+
+    private static final long NOW = 1_773_829_447_000L;
+    private static final long MINUTE = 60_000;
+    private static final long COMMITTED = 184_220;
+
+    private final List<MemberFacts> members = new ArrayList<>();
+    private final List<String> misfits = new ArrayList<>();
+    private long entries = 48_213;
+    private long conflicts;
+    private long burstChanges;
+
+    private static Wire.NodeReport.Builder report() {
+        return Wire.NodeReport.newBuilder()
+                .setVersion("1")
+                .setStartedMillis(NOW - 1000 * MINUTE)
+                .setRole("follower")
+                .setHasQuorum(true)
+                .setCommittedIndex(COMMITTED)
+                .setPlacedIndex(COMMITTED)
+                .setEntries(48_213);
+    }
+
+    private final Set<String> readers = new HashSet<>();
+
+    private void member(String node, Speed pace, Consumer<Wire.NodeReport.Builder> differing) {
+        Wire.NodeReport.Builder report = report();
+        differing.accept(report);
+        Address address = new Address("10.0.0." + (members.size() + 1), 8001);
+        members.add(new MemberFacts(node, address, true, true, NOW, report.build(), pace, 0, USUAL));
+    }
+
+    private void well(String... nodes) {
+        for (String node : nodes) {
+            member(node, Speed.NONE, report -> {});
+        }
+    }
+
+    private void silent(String node, long millis) {
+        well(node);
+        change(last -> new MemberFacts(
+                node, last.address(), last.votes(), false, NOW - millis, last.report(), last.pace(), 0, USUAL));
+    }
+
+    private void change(UnaryOperator<MemberFacts> change) {
+        members.add(change.apply(members.removeLast()));
+    }
+
+    @Test
+    void readersThatAreOffNeedNobody() {
+        well("web1", "web2", "web3", "kiosk1");
+        change(VerdictTest::withoutVote);
+        silent("kiosk2", 20_000 * MINUTE);
+        change(VerdictTest::withoutVote);
+        readers.addAll(List.of("kiosk1", "kiosk2"));
+
+        Verdict verdict = Verdict.of(facts());
+
+        assertThat(verdict.title()).isEqualTo("All 3 nodes hold the same folder.");
+        assertThat(verdict.also()).containsExactly("1 of 2 readers answers; the others catch up when they are back.");
+        assertThat(MemberCondition.of(members.get(3), facts()).why()).isEqualTo("in step");
+    }
+
+    private void moves(MemberFacts.Motion motion) {
+        change(last ->
+                new MemberFacts(last.node(), last.address(), true, true, NOW, last.report(), last.pace(), 0, motion));
+    }
+
+    @Test
+    void slowMemberIsNoAlarm() {
+        well("web1", "web2", "branch");
+        moves(new MemberFacts.Motion(true, 0));
+
+        assertThat(verdict().tone()).isEqualTo("ok");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes take part; branch answers late.");
+        assertThat(MemberCondition.of(members.getLast(), facts()).why()).isEqualTo("slow");
+    }
+
+    @Test
+    void changesThatWaitWhileNoByteMovesAreAFinding() {
+        well("web1", "web2");
+        member(
+                "branch",
+                Speed.NONE,
+                report -> report.setAppliedIndex(COMMITTED).setPending(1).setIsCallingInVain(true));
+        moves(new MemberFacts.Motion(false, 3 * MINUTE));
+
+        assertThat(verdict().kind()).isEqualTo("stalled");
+        assertThat(verdict().title()).isEqualTo("Changes wait on branch: no byte has moved for 3 minutes.");
+    }
+
+    @Test
+    void fileThatWaitsForItsWriterIsNoFinding() {
+        well("web1", "web2");
+        member("branch", Speed.NONE, report -> report.setAppliedIndex(COMMITTED).setToPlace(1));
+        moves(new MemberFacts.Motion(false, 3 * MINUTE));
+
+        assertThat(verdict().tone()).isEqualTo("ok");
+    }
+
+    @Test
+    void newcomerWithoutAMemberListIsJoining() {
+        well("web1");
+        change(VerdictTest::withoutVote);
+
+        assertThat(verdict().title()).isEqualTo("web1 is joining the cluster.");
+    }
+
+    /// An exception here would end a node whose dashboard is open.
+    @Test
+    void everyMixOfMembersHasAView() {
+        for (int seed = 0; seed < 3_000; seed++) {
+            Random random = new Random(seed);
+            members.clear();
+            readers.clear();
+            for (int number = random.nextInt(6); number > 0; number--) {
+                addAnyMember("web" + number, random);
+            }
+            assertThat(ClusterView.of(facts()).verdict().title())
+                    .as("seed %d", seed)
+                    .isNotBlank();
+        }
+    }
+
+    private void addAnyMember(String node, Random random) {
+        Wire.NodeReport.Builder report = report();
+        for (FieldDescriptor field : Wire.NodeReport.getDescriptor().getFields()) {
+            if (!field.isRepeated() && random.nextInt(6) == 0) {
+                int number = random.nextBoolean() ? 0 : random.nextInt(1_000_000);
+                report.setField(
+                        field,
+                        switch (field.getJavaType()) {
+                            case INT -> Integer.valueOf(number);
+                            case LONG -> Long.valueOf(number);
+                            case BOOLEAN -> Boolean.valueOf(number > 0);
+                            case MESSAGE ->
+                                field.getName().equals("reach")
+                                        ? Wire.NodeReport.Reach.newBuilder()
+                                                .setCompleteSince(number)
+                                                .setPrunedEarlyBy(number > 0 ? "disk" : "")
+                                                .build()
+                                        : Wire.NodeReport.CatchingUp.newBuilder()
+                                                .setFilesTotal(number)
+                                                .setSecondsLeft(number - 1)
+                                                .build();
+                            default -> number > 0 ? "text" : "";
+                        });
+            }
+        }
+        boolean votes = random.nextInt(3) > 0;
+        if (!votes && random.nextBoolean()) {
+            readers.add(node);
+        }
+        members.add(new MemberFacts(
+                node,
+                new Address("10.0.0.1", 8001),
+                votes,
+                random.nextInt(3) > 0,
+                NOW - random.nextInt(100_000),
+                report.build(),
+                new Speed(random.nextInt(2), random.nextInt(2)),
+                random.nextInt(10_000),
+                USUAL));
+    }
+
+    private static MemberFacts withoutVote(MemberFacts one) {
+        return new MemberFacts(
+                one.node(),
+                one.address(),
+                false,
+                one.isAnswering(),
+                one.heardMillis(),
+                one.report(),
+                one.pace(),
+                0,
+                USUAL);
+    }
+
+    private ClusterFacts facts() {
+        return new ClusterFacts(
+                "web1",
+                NOW,
+                "/srv/shared",
+                entries,
+                61_400_000_000L,
+                conflicts,
+                burstChanges,
+                misfits,
+                members,
+                Optional.empty(),
+                readers,
+                List.of());
+    }
+
+    private Verdict verdict() {
+        return Verdict.of(facts());
+    }
+
+    private MemberCondition last() {
+        return MemberCondition.of(members.getLast(), facts());
+    }
+
+    @Test
+    void noNodeMayFailWhileContentsHaveTooFewHolders() {
+        well("web1");
+        member("web2", Speed.NONE, report -> report.setIsCountingHolders(true));
+        assertThat(facts().areAllHeld()).isFalse();
+        well("web3");
+        assertThat(verdict().text()).doesNotContain("may fail");
+
+        member("web4", Speed.NONE, report -> report.setFewHolders(3));
+        member("web5", Speed.NONE, report -> report.setFewHolders(4));
+        assertThat(verdict().title()).isEqualTo("7 versions of files are on too few servers.");
+        assertThat(verdict().tone()).isEqualTo("busy");
+
+        member("web6", Speed.NONE, report -> report.setFewHolders(1).setAreFewHoldersLasting(true));
+        assertThat(verdict().tone()).isEqualTo("later");
+    }
+
+    @Test
+    void filesWithoutAHolderAreNotSaidToBeOnOtherNodes() {
+        member(
+                "web1",
+                Speed.NONE,
+                report -> report.setNoHolders(2).setRefused(2).setToPlace(2));
+        assertThat(verdict().kind()).isEqualTo("lost");
+        assertThat(verdict().title()).isEqualTo("No server has the bytes of 2 files.");
+        assertThat(verdict().also()).isEmpty();
+    }
+
+    @Test
+    void fileThatDoesNotFitOnAMajorityIsAFinding() {
+        well("web1", "web2");
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.setNoRoom(1).setNoRoomReason("web1 has no space left: it needs 9 MB more"));
+        assertThat(verdict().title()).isEqualTo("1 file on web3 waits for room.");
+        assertThat(verdict().text()).contains("9 MB more");
+    }
+
+    @Test
+    void allIsWell() {
+        well("web1", "web2", "build", "studio", "vault");
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("well");
+        assertThat(verdict.tone()).isEqualTo("ok");
+        assertThat(verdict.title()).isEqualTo("All 5 nodes hold the same folder.");
+        assertThat(verdict.text())
+                .isEqualTo("48 213 entries, 61.4 GB. Any two nodes may fail without a change being held up.");
+        assertThat(verdict.when()).isNull();
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OK, "in step", null));
+    }
+
+    @Test
+    void conflictsAreToldBesides() {
+        well("web1", "web2", "build");
+        conflicts = 3;
+        assertThat(verdict().also()).containsExactly("3 files were changed in two places at once.");
+        conflicts = 1;
+        assertThat(verdict().also()).containsExactly("1 file was changed in two places at once.");
+    }
+
+    @Test
+    void oneSilentNodeOfFiveCanWait() {
+        well("web1", "web2", "build", "studio");
+        silent("vault", 12 * MINUTE);
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("down");
+        assertThat(verdict.tone()).isEqualTo("later");
+        assertThat(verdict.node()).isEqualTo("vault");
+        assertThat(verdict.since()).isEqualTo(NOW - 12 * MINUTE);
+        assertThat(verdict.title()).isEqualTo("vault has not answered for 12 minutes.");
+        assertThat(verdict.when()).isEqualTo("This can wait until morning.");
+        assertThat(verdict.text())
+                .isEqualTo("The other four go on, and one more may fail."
+                        + " vault brings itself up to date when it is back.");
+        assertThat(verdict.steps().getFirst().command()).isEqualTo("ssh 10.0.0.5 systemctl restart lockstep");
+        assertThat(verdict.steps().getLast().page()).isEqualTo("nodes/vault");
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OFF, "no answer for 12 minutes", null));
+    }
+
+    @Test
+    void oneSilentNodeOfThreeMustBeTheOnlyOne() {
+        well("web1", "web2");
+        silent("vault", 12 * MINUTE);
+        assertThat(verdict().when()).isEqualTo("No other node may fail until vault is back.");
+        assertThat(verdict().text()).startsWith("The other two go on. vault brings");
+    }
+
+    @Test
+    void aRestartIsNoReasonToAct() {
+        well("web1", "web2");
+        silent("vault", 4_000);
+        assertThat(verdict().tone()).isEqualTo("busy");
+        assertThat(verdict().title()).isEqualTo("vault has not answered for 4 seconds.");
+        assertThat(verdict().steps()).isEmpty();
+    }
+
+    @Test
+    void withoutAMajorityChangesWait() {
+        well("web1", "studio");
+        silent("web2", MINUTE);
+        silent("build", MINUTE + 1000);
+        silent("vault", MINUTE + 500);
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("minority");
+        assertThat(verdict.tone()).isEqualTo("now");
+        assertThat(verdict.title()).isEqualTo("Changes wait: 2 of 5 nodes answer, 3 are needed.");
+        assertThat(verdict.when()).isEqualTo("Act now.");
+        assertThat(verdict.steps().getFirst().text())
+                .isEqualTo("web2, build and vault fell silent at the same moment: check the network first.");
+        assertThat(verdict.steps().getLast().text())
+                .isEqualTo("If the machines have failed, start any one of the three:");
+        assertThat(verdict.warning()).contains("Do not found a new cluster");
+        assertThat(verdict.also()).isEmpty();
+    }
+
+    @Test
+    void aFullDiskIsNamed() {
+        well("web1", "web2");
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setToPlace(1204)
+                        .setRefused(100)
+                        .setIsDiskFull(true)
+                        .setPlacedIndex(3));
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("full");
+        assertThat(verdict.title()).isEqualTo("The disk of studio is full.");
+        assertThat(verdict.text()).startsWith("1 204 entries cannot be placed there.");
+        assertThat(verdict.also()).isEmpty();
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk full", "1 204 entries wait"));
+    }
+
+    @Test
+    void aDiskIsNamedBeforeItIsFull() {
+        well("web1", "web2");
+        member("studio", Speed.NONE, report -> report.setDiskBytes(500_000_000).setFreeBytes(20_000_000));
+        assertThat(verdict().title()).isEqualTo("The disk of studio is nearly full.");
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk nearly full", "20.0 MB free"));
+
+        change(last -> new MemberFacts(
+                "studio",
+                last.address(),
+                true,
+                true,
+                NOW,
+                last.report().toBuilder().setFreeBytes(30_000_000).build(),
+                last.pace(),
+                0,
+                USUAL));
+        assertThat(verdict().kind()).isEqualTo("well");
+    }
+
+    @Test
+    void haltedDeletionsOfferBothWays() {
+        well("web1", "web2");
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setDeletionsHalted("31402 of 48213 entries are missing; ...")
+                        .setMissing(31_402)
+                        .setPlacedIndex(0)
+                        .setFolder("/srv/shared"));
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("halted");
+        assertThat(verdict.title()).isEqualTo("studio misses 31 402 of its 48 213 files.");
+        assertThat(verdict.also()).isEmpty();
+
+        assertThat(verdict.steps())
+                .extracting(Verdict.Advice::command)
+                .containsExactly(
+                        "ssh 10.0.0.3 findmnt -T /srv/shared",
+                        "ssh 10.0.0.3 lockstep resume --restore",
+                        "ssh 10.0.0.3 lockstep resume --deletions");
+    }
+
+    @Test
+    void diskThatIsNotMountedMayBeAwayForGood() {
+        well("web1", "web2");
+        String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
+                + "lockstep resume --deletions";
+        member("studio", Speed.NONE, report -> report.setDeletionsHalted(reason).setFolder("/srv/shared"));
+        assertThat(verdict().kind()).isEqualTo("halted");
+        assertThat(verdict().text()).contains("the disk of photos is not mounted");
+        assertThat(verdict().steps())
+                .extracting(Verdict.Advice::command)
+                .containsExactly("ssh 10.0.0.3 findmnt -T /srv/shared", "ssh 10.0.0.3 lockstep resume --deletions");
+    }
+
+    @Test
+    void missingWatchesAreRaisedByACommand() {
+        member(
+                "web1",
+                Speed.NONE,
+                report ->
+                        report.setWatchProblem("no inotify watches left: raise fs.inotify.max_user_watches (sysctl)"));
+        well("web2", "build");
+        assertThat(verdict().kind()).isEqualTo("watch");
+        assertThat(verdict().steps().getFirst().command()).isEqualTo("sysctl -w fs.inotify.max_user_watches=1048576");
+    }
+
+    @Test
+    void whatIsRefusedHasItsReason() {
+        well("web1", "web2");
+        member("build", Speed.NONE, report -> report.setToPlace(3).setRefused(3).setRefusal("rename x: not permitted"));
+        assertThat(verdict().kind()).isEqualTo("stuck");
+        assertThat(verdict().title()).isEqualTo("3 entries cannot be placed on build.");
+        assertThat(verdict().text()).endsWith("The reason: rename x: not permitted.");
+    }
+
+    @Test
+    void joiningNodeShowsFilesBytesAndRemainingTime() {
+        well("web1", "web2");
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.setToPlace(28_800)
+                        .setPlacedIndex(0)
+                        .setCatchingUp(Wire.NodeReport.CatchingUp.newBuilder()
+                                .setFiles(1_200)
+                                .setFilesTotal(30_000)
+                                .setBytes(9_600_000)
+                                .setBytesTotal(240_000_000)
+                                .setSecondsLeft(48)));
+        String progress = "1 200 of 30 000 files, 9.6 MB of 240 MB, about 48 seconds left";
+
+        assertThat(verdict().title()).isEqualTo("web3 is catching up. Nothing to do.");
+        assertThat(verdict().text()).isEqualTo("It has " + progress + ".");
+        assertThat(verdict().done()).isEqualTo(1_200);
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.BUSY, "catching up", progress));
+    }
+
+    @Test
+    void fileThatKeepsChangingIsNotCalledOnItsWay() {
+        well("web1", "web2");
+        member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
+
+        assertThat(verdict().title()).isEqualTo("On host, 1 file changes faster than it can be read.");
+        assertThat(last().note()).isEqualTo("1 file changes faster than it can be read");
+    }
+
+    @Test
+    void aNodeThatCatchesUpSaysForHowLong() {
+        well("web1", "web2");
+        member(
+                "studio",
+                new Speed(156, 156),
+                report -> report.setPlacedIndex(COMMITTED - 1877).setStartedMillis(NOW - 40_000));
+        busyFor(30_000);
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("behind");
+        assertThat(verdict.title()).isEqualTo("studio is catching up. Nothing to do.");
+        assertThat(verdict.text())
+                .isEqualTo("It was started 40 seconds ago and lacks 1 877 of 184 220 changes: about 12 seconds.");
+        assertThat(last())
+                .isEqualTo(new MemberCondition(Severity.BUSY, "1 877 changes behind", "started 40 seconds ago"));
+    }
+
+    @Test
+    void aMomentOfWorkIsNotWorthASentence() {
+        well("web1", "web2");
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setPlacedIndex(COMMITTED - 300).setToPlace(300));
+        assertThat(verdict().kind()).isEqualTo("well");
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.OK, "at work", "300 changes left"));
+        busyFor(5_000);
+        assertThat(verdict().kind()).isEqualTo("behind");
+    }
+
+    /// Each alone: a commit that is not placed, a change that is not proposed, a large file that is read, a late
+    /// answer.
+    @Test
+    void foldersAreTheSameOnlyIfEveryMemberHasJustSaidSo() {
+        well("web1", "web2");
+        List<Consumer<Wire.NodeReport.Builder>> differences = List.of(
+                report -> report.setPlacedIndex(COMMITTED - 1),
+                report -> report.setToPlace(1),
+                report -> report.setPending(1),
+                report -> report.setIsUnsettled(true));
+        for (Consumer<Wire.NodeReport.Builder> difference : differences) {
+            member("studio", Speed.NONE, difference);
+            assertThat(verdict().kind()).isEqualTo("well");
+            assertThat(verdict().title()).isEqualTo("All 3 nodes take part; the last changes are on their way.");
+            assertThat(last().why()).isEqualTo("at work");
+            entries = 0;
+            assertThat(verdict().title()).doesNotContain("empty");
+            entries = 1;
+            members.removeLast();
+        }
+        well("studio");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes hold the same folder.");
+        change(last -> new MemberFacts(
+                "studio", last.address(), true, true, NOW - 2_000, last.report(), last.pace(), 0, USUAL));
+        assertThat(verdict().title()).isEqualTo("All 3 nodes take part; studio answers late.");
+    }
+
+    private void busyFor(long millis) {
+        change(last -> new MemberFacts(
+                last.node(), last.address(), true, true, NOW, last.report(), last.pace(), millis, USUAL));
+    }
+
+    @Test
+    void aBurstHasABar() {
+        member("web1", new Speed(100, 2_800), report -> report.setToPlace(38_700));
+        member("build", new Speed(100, 2_800), report -> report.setPending(38_000));
+        well("web2");
+        burstChanges = 100_000;
+        Verdict verdict = verdict();
+        assertThat(verdict.kind()).isEqualTo("burst");
+        assertThat(verdict.title()).isEqualTo("100 000 changes are on their way. Nothing to do.");
+        assertThat(verdict.text())
+                .isEqualTo("Most of them come from build. 61 300 are on every node;"
+                        + " about 13 seconds are left at 2 800 a second.");
+        assertThat(verdict.done()).isEqualTo(61_300);
+        assertThat(verdict.total()).isEqualTo(100_000);
+    }
+
+    @Test
+    void aNewClusterSaysWhatToTry() {
+        well("web1", "web2", "build");
+        entries = 0;
+        assertThat(verdict().kind()).isEqualTo("first");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes are ready, and the folder is empty.");
+        assertThat(verdict().steps().getFirst().command()).isEqualTo("echo Hello > /srv/shared/hello.txt");
+    }
+
+    @Test
+    void fewNodesAreToldWhatTheyLack() {
+        well("web1");
+        assertThat(verdict().title()).isEqualTo("web1 is the only node.");
+        well("web2");
+        assertThat(verdict().kind()).isEqualTo("alone");
+        assertThat(verdict().title()).isEqualTo("Both nodes hold the same folder.");
+        assertThat(verdict().text()).contains("With a third server or a witness, one may fail.");
+    }
+
+    @Test
+    void theMostUrgentOneIsToldAndTheOthersBesides() {
+        well("web1");
+        member("web2", Speed.NONE, report -> report.setToPlace(7).setRefused(7).setIsDiskFull(true));
+        silent("build", 3 * MINUTE);
+        assertThat(verdict().kind()).isEqualTo("down");
+        assertThat(verdict().also()).containsExactly("The disk of web2 is full.");
+        change(last -> new MemberFacts(
+                "build", last.address(), true, false, NOW - 2000, last.report(), last.pace(), 0, USUAL));
+        assertThat(verdict().kind()).isEqualTo("full");
+        assertThat(verdict().also()).containsExactly("build has not answered for 2 seconds.");
+    }
+
+    @Test
+    void anElectionIsNoMinority() {
+        member("web1", Speed.NONE, report -> report.setHasQuorum(false).setPending(14));
+        well("web2", "build");
+        assertThat(verdict().tone()).isEqualTo("busy");
+        assertThat(verdict().title()).startsWith("The nodes are choosing a leader.");
+        assertThat(MemberCondition.of(members.getFirst(), facts()).why()).isEqualTo("14 changes to agree on");
+    }
+
+    @Test
+    void numbersAreReadable() {
+        assertThat(Words.duration(1_000)).isEqualTo("1 second");
+        assertThat(Words.duration(119_000)).isEqualTo("119 seconds");
+        assertThat(Words.duration(3 * 24 * 60 * MINUTE)).isEqualTo("3 days");
+        assertThat(Words.bytes(999)).isEqualTo("999 bytes");
+        assertThat(Words.bytes(1_900)).isEqualTo("1.9 KB");
+        assertThat(Words.bytes(212_000_000_000L)).isEqualTo("212 GB");
+        assertThat(Words.list(List.of("a", "b", "c"))).isEqualTo("a, b and c");
+        assertThat(Words.count(1, "file")).isEqualTo("1 file");
+    }
+
+    /// Also if nobody else is connected.
+    @Test
+    void versionsThatCannotWorkTogetherAreToldFirst() {
+        well("web1");
+        silent("web2", MINUTE);
+        silent("build", MINUTE);
+        misfits.add("web2 runs Lockstep 1, which cannot work with 3 on web1: upgrade web2");
+        assertThat(verdict().title())
+                .isEqualTo("web2 runs Lockstep 1, which cannot work with 3 on web1: upgrade web2.");
+        assertThat(verdict().kind()).isEqualTo("minority");
+    }
+
+    @Test
+    void fewKnownChangesDoNotHideUnreadDirectories() {
+        well("web1", "web2");
+        member("web3", Speed.NONE, report -> report.setPending(17).setIsFindingMore(true));
+        change(last -> new MemberFacts(
+                last.node(), last.address(), true, true, NOW, last.report(), last.pace(), 4_000, USUAL));
+
+        Verdict verdict = Verdict.of(facts());
+
+        assertThat(verdict.tone()).isEqualTo("busy");
+        assertThat(verdict.title()).isEqualTo("At least 17 changes are on the way. Nothing to do.");
+        assertThat(verdict.text()).startsWith("web3 has not read all directories yet.");
+        assertThat(verdict.total()).isNull();
+    }
+}

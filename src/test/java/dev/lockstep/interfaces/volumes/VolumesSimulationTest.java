@@ -1,0 +1,212 @@
+package dev.lockstep.interfaces.volumes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.effort.Effort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three machines create, mount, remove and restore one volume at once, on a [ModelCluster]. The seed chooses whose
+/// request comes next, and stalls some threads for long.
+final class VolumesSimulationTest {
+    private static final VolumeName NAME = new VolumeName("uploads");
+    private static final int STEPS = 1500;
+
+    @TempDir
+    private Path home;
+
+    @Test
+    void nothingIsDeletedUnderAContainerAndARemovalCanBeUndone() throws Exception {
+        int mounts = 0;
+        int deletions = 0;
+        for (int seed = 0; seed < Effort.of(40, 200, 5000); seed++) {
+            Scene scene = new Scene(new Random(seed * 0x9E3779B97F4A7C15L), home.resolve("seed" + seed));
+            scene.play();
+            assertThat(scene.violations).as("seed %d", seed).isEmpty();
+            mounts += scene.mounts;
+            deletions += scene.deletions;
+        }
+        assertThat(mounts).isGreaterThan(100);
+        assertThat(deletions).isGreaterThan(100);
+    }
+
+    @FunctionalInterface
+    private interface Order {
+        void give() throws IOException;
+    }
+
+    private static final class Scene {
+        final List<String> violations = new ArrayList<>();
+        int mounts;
+        int deletions;
+
+        private final Random random;
+        private final ModelCluster cluster;
+        private final List<Mounts> machines = new ArrayList<>();
+        private final List<Actor> actors = new ArrayList<>();
+        private final Semaphore paused = new Semaphore(0);
+        private @Nullable Actor current;
+        private int running;
+        private boolean isEnding;
+
+        Scene(Random random, Path home) {
+            this.random = random;
+            this.cluster = new ModelCluster(random, home);
+            for (String name : List.of("web1", "web2", "web3")) {
+                Volumes volumes = new Volumes(cluster.node(name));
+                Mounts local = new Mounts(volumes, home.resolve(name));
+                machines.add(local);
+                actors.add(new Actor(() -> runContainer(local)));
+                actors.add(new Actor(local::reconcile));
+                actors.add(new Actor(() -> administer(volumes)));
+            }
+            cluster.deleting = path -> {
+                deletions++;
+                if (running > 0) {
+                    violations.add(path + " is deleted under a container");
+                }
+            };
+        }
+
+        private void runContainer(Mounts local) throws IOException {
+            for (int idle = random.nextInt(40); idle > 0; idle--) {
+                pause();
+            }
+            // An engine uses an id again when it starts a container again.
+            var _ = local.acquire(NAME, "only", "a container", Duration.ZERO, false);
+            running++;
+            if (!cluster.has(NAME.path())) {
+                violations.add("a container has no directory");
+            }
+            for (int steps = random.nextInt(6); steps > 0; steps--) {
+                if (random.nextBoolean()) {
+                    cluster.save(NAME.path() + "/" + mounts + "-" + steps);
+                }
+                pause();
+            }
+            mounts++;
+            running--;
+            local.release(NAME, "only");
+        }
+
+        private void administer(Volumes volumes) throws IOException {
+            switch (random.nextInt(4)) {
+                case 0 -> volumes.create(NAME, Map.of());
+                case 1 -> volumes.restore(NAME);
+                default -> volumes.remove(NAME);
+            }
+        }
+
+        void play() throws IOException {
+            cluster.failingPercent = 1 + random.nextInt(8);
+            cluster.pause = this::pause;
+            for (int step = 0; step < STEPS; step++) {
+                Actor actor = actors.get(random.nextInt(actors.size()));
+                if (random.nextInt(60) == 0) {
+                    actor.stalledUntil = step + random.nextInt(400);
+                } else if (random.nextInt(40) == 0) {
+                    cluster.catchUpOnce();
+                } else if (actor.stalledUntil <= step) {
+                    actor.step();
+                }
+            }
+            isEnding = true;
+            for (Actor actor : actors) {
+                while (!actor.hasEnded) {
+                    actor.step();
+                }
+            }
+            cluster.pause = () -> {};
+            removeAndRestore();
+        }
+
+        /// Alone, but each order is interrupted and repeated.
+        private void removeAndRestore() throws IOException {
+            Volumes volumes = new Volumes(cluster.node("web1"));
+            cluster.catchUp();
+            cluster.failingPercent = 0;
+            volumes.create(NAME, Map.of());
+            for (Mounts local : machines) {
+                local.reconcile();
+            }
+            cluster.save(NAME.path() + "/last");
+            Set<String> files = cluster.files(NAME.path());
+            cluster.failingPercent = 15;
+            repeat(() -> volumes.remove(NAME));
+            if (cluster.has(NAME.path())) {
+                violations.add("the removal has left " + cluster.files(NAME.path()));
+            }
+            repeat(() -> volumes.restore(NAME));
+            cluster.catchUp();
+            if (!cluster.files(NAME.path()).equals(files)) {
+                violations.add(files + " are back as " + cluster.files(NAME.path()));
+            }
+        }
+
+        private void repeat(Order order) throws VolumeRefused {
+            while (true) {
+                try {
+                    order.give();
+                    return;
+                } catch (VolumeRefused refused) {
+                    throw refused;
+                } catch (IOException lost) {
+                    // The order is given again.
+                }
+            }
+        }
+
+        private void pause() {
+            Actor actor = Objects.requireNonNull(current);
+            paused.release();
+            actor.turn.acquireUninterruptibly();
+        }
+
+        /// Gives its order again and again, on a thread that runs only during its steps.
+        private final class Actor {
+            final Semaphore turn = new Semaphore(0);
+            int stalledUntil;
+            boolean hasEnded;
+
+            Actor(Order order) {
+                Thread.ofVirtual().start(() -> live(order));
+            }
+
+            void step() {
+                current = this;
+                turn.release();
+                paused.acquireUninterruptibly();
+            }
+
+            private void live(Order order) {
+                turn.acquireUninterruptibly();
+                try {
+                    while (!isEnding) {
+                        try {
+                            order.give();
+                        } catch (IOException refusedOrLost) {
+                            // Both are usual here.
+                        }
+                        pause();
+                    }
+                } catch (RuntimeException defect) {
+                    violations.add(defect.toString());
+                } finally {
+                    hasEnded = true;
+                    paused.release();
+                }
+            }
+        }
+    }
+}

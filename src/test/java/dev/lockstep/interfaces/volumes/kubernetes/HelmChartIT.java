@@ -1,0 +1,50 @@
+package dev.lockstep.interfaces.volumes.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.it.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class HelmChartIT {
+    private static final Path ROOT = Path.of("").toAbsolutePath();
+
+    @TempDir
+    private Path home;
+
+    private String run(String script) throws IOException, InterruptedException {
+        return Shell.in(home, "export KUBECONFIG=$PWD/none; cd '" + ROOT + "'; PATH=$PATH:target/helm/bin; " + script);
+    }
+
+    @BeforeEach
+    void requireHelm() throws Exception {
+        assumeTrue(!run("command -v helm || true").isBlank(), "helm is not installed");
+    }
+
+    @Test
+    void chartPassesTheLinter() throws Exception {
+        assertThat(run("helm lint --strict deploy/helm/lockstep")).contains("0 chart(s) failed");
+    }
+
+    @Test
+    void plainManifestIsTheRenderedChart() throws Exception {
+        assertThat(Files.readString(Path.of("deploy/kubernetes.yaml")).strip())
+                .as("run: scripts/build/manifest.sh > deploy/kubernetes.yaml")
+                .isEqualTo(run("scripts/build/manifest.sh").strip())
+                .contains("provisioner: " + KubernetesDriver.NAME, "resourceNames: [" + ClusterSecret.NAME + "]")
+                .containsOnlyOnce("privileged: true");
+    }
+
+    @Test
+    void valuesReplaceEveryDefault() throws Exception {
+        assertThat(run("scripts/build/manifest.sh --set image.repository=own/image,image.tag=7,image.pullPolicy=Never"
+                        + " --set kubeletDirectory=/k0s/kubelet/,directory=/disk,settings.history-age=90d"))
+                .contains("\"own/image:7\"", "path: /k0s/kubelet/pods", "path: /disk", "name: LOCKSTEP_HISTORY_AGE")
+                .doesNotContain("/var/lib/", "\"lockstep:", "IfNotPresent");
+    }
+}

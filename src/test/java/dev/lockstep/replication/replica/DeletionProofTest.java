@@ -1,0 +1,563 @@
+package dev.lockstep.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.watch.Hint;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A missing file is deleted on other nodes only if it is certain that somebody deleted it here.
+class DeletionProofTest {
+    private static final String RESUME = "lockstep resume --deletions";
+
+    @TempDir
+    Path home;
+
+    private SoloFolder solo;
+
+    @BeforeEach
+    void open() throws IOException {
+        solo = new SoloFolder(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    private void makeFiles(String directory, int count) throws IOException {
+        Path made = Files.createDirectories(solo.folder.resolve(directory));
+        for (int i = 0; i < count; i++) {
+            Files.writeString(made.resolve("f" + i), "content " + i);
+        }
+    }
+
+    private void removeFiles(String directory, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Files.delete(solo.folder.resolve(directory).resolve("f" + i));
+        }
+    }
+
+    private void tellOfDeleted(String directory, int count) {
+        for (int i = 0; i < count; i++) {
+            solo.replica().hint(new Hint.Dirty(RelativePath.of(directory + "/f" + i), Hint.Cause.DELETED));
+        }
+    }
+
+    private long entries() {
+        return solo.catalog.read(view -> view.entries());
+    }
+
+    /// Waits until a scan of the whole folder has ended, with any result.
+    private void scan() {
+        solo.barrier(true);
+    }
+
+    private void awaitHalt(String reason) {
+        solo.untilAsserted(() -> {
+            scan();
+            assertThat(solo.status().deletionsHalted()).contains(reason);
+        });
+    }
+
+    private void awaitEntries(long count) {
+        solo.untilAsserted(() -> {
+            solo.awaitSettled();
+            assertThat(entries()).isEqualTo(count);
+        });
+        assertThat(solo.status().deletionsHalted()).isNull();
+    }
+
+    @Test
+    void scanThatFindsMostMissingHaltsUntilSomebodySaysGoOn() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        assertThat(entries()).isEqualTo(201);
+        scan();
+        assertThat(entries()).isEqualTo(201);
+        solo.replica().repairs().resumeDeletions();
+        awaitEntries(51);
+    }
+
+    /// Files in a missing directory are not checked one by one.
+    @Test
+    void whatLayInMissingDirectoriesCounts() throws Exception {
+        makeFiles("a", 100);
+        makeFiles("b", 100);
+        makeFiles("c", 40);
+        solo.start();
+        for (String directory : new String[] {"a", "b"}) {
+            removeFiles(directory, 100);
+            Files.delete(solo.folder.resolve(directory));
+        }
+        awaitHalt("202 of 243 entries are missing");
+        assertThat(entries()).isEqualTo(243);
+    }
+
+    @Test
+    void startThatFindsMostMissingHalts() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        removeFiles("d", 150);
+        solo.launch();
+        awaitHalt(RESUME);
+        assertThat(entries()).isEqualTo(201);
+    }
+
+    /// A request of the API compares its path, also before the scan has listed the folder.
+    @Test
+    void startHaltsThoughAnotherComparisonFindsTheDirectoryMissingFirst() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        Entry file = solo.entry("d/f0");
+        Change delete = new Change.Delete(file.id(), file.revision(), solo.entryPath("d/f0"));
+        solo.launch();
+        var _ = solo.ended(solo.replica().propose(List.of(RelativePath.of("d/f0")), delete, Optional.empty(), ""));
+        scan();
+        assertThat(entries()).isEqualTo(200);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
+    }
+
+    /// As after a restore that has made the directories and few of the files.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void startHaltsThoughOtherDirectoriesHaveTheNames(boolean isOnPurpose) throws Exception {
+        solo.start();
+        solo.peerMakesDirectory("d");
+        solo.peerMakesDirectory("d/in");
+        for (int i = 0; i < 200; i++) {
+            solo.peerCreates("d/in/f" + i, "content 0");
+        }
+        solo.awaitSettled();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        makeFiles("d/in", 10);
+        solo.launch();
+        solo.pass(Duration.ofSeconds(5));
+        scan();
+        assertThat(entries()).isEqualTo(202);
+        assertThat(solo.status().deletionsHalted()).startsWith("190 of 202 entries are missing");
+        if (isOnPurpose) {
+            solo.replica().repairs().resumeDeletions();
+        } else {
+            solo.replica().repairs().restoreMissing();
+        }
+        awaitEntries(isOnPurpose ? 12 : 202);
+        assertThat(solo.files()).hasSize(isOnPurpose ? 10 : 200);
+    }
+
+    @Test
+    void copiesInPlaceOfTheFilesAreNoReasonToHalt() throws Exception {
+        makeFiles("d/in", 200);
+        solo.start();
+        solo.stop();
+        Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        makeFiles("d/in", 199);
+        solo.launch();
+        awaitCatalog(201);
+    }
+
+    @Test
+    void deletionsWithEventsDuringTheFirstScanAreNoReasonToHalt() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        solo.launch();
+        removeFiles("d", 150);
+        tellOfDeleted("d", 150);
+        awaitCatalog(51);
+    }
+
+    /// A node without watches scans every ten seconds.
+    @Test
+    void confirmedDeletionsAreNotHaltedAgainBeforeTheyAreCommitted() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        CompletableFuture<Void> mayCommit = solo.holdProposals();
+        solo.replica().repairs().resumeDeletions();
+        solo.turn();
+        solo.replica().hint(new Hint.Unwatched());
+        assertThat(solo.status().deletionsHalted()).isNull();
+        mayCommit.complete(null);
+        awaitCatalog(51);
+    }
+
+    @Test
+    void halfOfTheEntriesOrAHundredAreNoReasonToHalt() throws Exception {
+        makeFiles("many", 250);
+        solo.start();
+        removeFiles("many", 120);
+        awaitEntries(131);
+        for (int i = 120; i < 220; i++) {
+            Files.delete(solo.folder.resolve("many/f" + i));
+        }
+        awaitEntries(31);
+    }
+
+    /// The scan lists directories during a rename, and finds neither name. No later scan is requested.
+    @Test
+    void haltForWhatIsBackAMomentLaterEndsSoon() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        scan();
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
+        Files.move(aside, solo.folder.resolve("d"));
+        solo.until(() -> solo.status().deletionsHalted() == null);
+        assertThat(entries()).isEqualTo(201);
+    }
+
+    @Test
+    void haltEndsWhenWhatWasMissingIsBack() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
+        awaitHalt(RESUME);
+        Files.move(aside, solo.folder.resolve("d"));
+        awaitEntries(201);
+    }
+
+    /// An administrator restores lost files: an overflow of events does not explain the other missing ones.
+    @Test
+    void lostEventsDoNotEndHalt() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        removeFiles("d", 150);
+        solo.launch();
+        awaitHalt(RESUME);
+        solo.replica().hint(new Hint.EverythingDirty("overflow"));
+        solo.barrier(false);
+        scan();
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
+        assertThat(entries()).isEqualTo(201);
+    }
+
+    /// Many files, so that the overflow comes during the scan.
+    @Test
+    void whatScanMissesBeforeItHearsOfLostEventsIsNoReasonToHalt() throws Exception {
+        makeFiles("d", 1000);
+        onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
+        solo.start();
+        removeFiles("d", 700);
+        scan();
+        assertThat(solo.status().deletionsHalted()).isNull();
+        awaitCatalog(301);
+    }
+
+    /// The same during the first scan.
+    @Test
+    void eventsLostDuringStartProveNothing() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        solo.stop();
+        loseEventsOnceMissed("d/f6");
+        removeFiles("d", 150);
+        solo.launch();
+        awaitHalt(RESUME);
+        assertThat(entries()).isEqualTo(201);
+    }
+
+    /// Restoring half of the files does not permit the deletion of the others.
+    @Test
+    void haltHoldsUntilAllIsBack() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        makeFiles("d", 100);
+        solo.untilAsserted(() -> {
+            scan();
+            assertThat(solo.status().missing()).isEqualTo(50);
+        });
+        assertThat(entries()).isEqualTo(201);
+        makeFiles("d", 150);
+        awaitEntries(201);
+    }
+
+    @Test
+    void missingFilesCanBeTakenAgainInsteadOfDeleted() throws Exception {
+        solo.start();
+        solo.peerMakesDirectory("d");
+        for (int file = 0; file < 120; file++) {
+            solo.peerCreates("d/f" + file, "text");
+        }
+        solo.peerCreates("stays", "text");
+        solo.awaitSettled();
+        Files.move(solo.folder.resolve("d"), solo.state.resolve("lost"));
+        awaitHalt(RESUME);
+
+        solo.replica().repairs().restoreMissing();
+
+        solo.until(() -> solo.status().deletionsHalted() == null);
+        solo.awaitSettled();
+        assertThat(solo.files()).hasSize(121);
+        assertThat(solo.proposals()).isZero();
+    }
+
+    /// `mv d t; mkdir d; mv t d/in`: the disk is ahead of the events.
+    @Test
+    void directoryThatIsOnItsWayIsNotDeleted() throws Exception {
+        makeFiles("d", 1);
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        solo.start();
+        EntryId file = entryAt("d/f0");
+        CompletableFuture<Void> isAwaited = new CompletableFuture<>();
+        solo.drain = () -> {
+            isAwaited.complete(null);
+            return drained;
+        };
+        Path aside = Files.move(solo.folder.resolve("d"), solo.folder.resolve("t"));
+        Files.move(aside, Files.createDirectory(solo.folder.resolve("d")).resolve("in"));
+        solo.replica().hint(new Hint.Moved(RelativePath.of("d"), RelativePath.of("t")));
+        assertThat(solo.ended(isAwaited)).isCompleted();
+        solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("d")));
+        drained.complete(null);
+        awaitEntries(3);
+        assertThat(entryAt("d/in/f0")).isEqualTo(file);
+    }
+
+    private EntryId entryAt(String path) {
+        return solo.catalog.read(
+                view -> view.find(RelativePath.of(path)).orElseThrow().id());
+    }
+
+    @Test
+    void whatIsSeenAsItHappensIsNoReasonToHalt() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        tellOfDeleted("d", 150);
+        awaitCatalog(51);
+    }
+
+    /// A large directory is being deleted while the folder is scanned.
+    @Test
+    void haltEndsWhenTheEventsOfWhatIsMissingComeLate() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        tellOfDeleted("d", 150);
+        awaitCatalog(51);
+    }
+
+    /// For example a directory of 100,000 files that is deleted during a periodic scan.
+    @Test
+    void whatScanMissesWhileEventsAreLostIsNoReasonToHalt() throws Exception {
+        makeFiles("d", 200);
+        // The scan misses it after more than 100 of 150 others.
+        loseEventsOnceMissed("d/f6");
+        solo.start();
+        removeFiles("d", 150);
+        scan();
+        assertThat(solo.status().deletionsHalted()).isNull();
+        awaitCatalog(51);
+    }
+
+    @Test
+    void lostEventsUnderRootThatStayedWatchedAreNoReasonToHalt() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        solo.replica().hint(new Hint.EverythingDirty("overflow"));
+        awaitCatalog(51);
+    }
+
+    /// Requests no scan, which could halt deletions.
+    private void awaitCatalog(long count) {
+        solo.until(() -> entries() == count);
+        assertThat(solo.status().deletionsHalted()).isNull();
+    }
+
+    @Test
+    void timeWithoutWatchIsJudgedAsScan() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        solo.replica().hint(new Hint.Unwatched());
+        solo.until(() -> solo.status().deletionsHalted() != null);
+        assertThat(entries()).isEqualTo(201);
+    }
+
+    /// While deletions are halted, none is proposed at all.
+    @Test
+    void haltHoldsForWhatIsSeenLater() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        Files.delete(solo.folder.resolve("d/f199"));
+        solo.replica().hint(new Hint.Dirty(RelativePath.of("d/f199"), Hint.Cause.DELETED));
+        solo.barrier(false);
+        assertThat(entries()).isEqualTo(201);
+        assertThat(solo.status().deletionsHalted()).contains(RESUME);
+        solo.replica().repairs().resumeDeletions();
+        awaitEntries(50);
+    }
+
+    @Test
+    void folderWithoutMarkerProvesNothing() throws Exception {
+        makeFiles("d", 5);
+        solo.start();
+        Path marker = solo.folder.resolve(".lockstep");
+        Path aside = Files.move(marker, home.resolve("marker"));
+        removeFiles("d", 1);
+        awaitHalt("marker");
+        assertThat(entries()).isEqualTo(6);
+        Files.move(aside, marker);
+        awaitEntries(5);
+    }
+
+    /// The previous file of that name cannot be deleted yet, so the name cannot be reused either.
+    @Test
+    void fileRenamedOverAnotherWhileDeletionsAreHaltedIsNoConflict() throws Exception {
+        makeFiles("d", 5);
+        solo.start();
+        Path marker = solo.folder.resolve(".lockstep");
+        Path aside = Files.move(marker, home.resolve("marker"));
+        Files.move(solo.folder.resolve("d/f1"), solo.folder.resolve("d/f0"), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(solo.folder.resolve("d/f3"), solo.folder.resolve("d/f2"), StandardCopyOption.REPLACE_EXISTING);
+        Files.writeString(solo.folder.resolve("d/f3"), "new");
+        awaitHalt("marker");
+        Files.move(aside, marker);
+        awaitEntries(5);
+        assertThat(solo.conflictCopies()).isEmpty();
+        assertThat(solo.files()).containsOnlyKeys("d/f0", "d/f2", "d/f3", "d/f4");
+        assertThat(solo.files()).containsEntry("d/f0", "content 1");
+    }
+
+    @Test
+    void folderThatWasReplacedProvesNothing() throws Exception {
+        makeFiles("d", 5);
+        solo.start();
+        Path aside = Files.move(solo.folder, home.resolve("aside"));
+        Files.createDirectory(solo.folder);
+        Files.delete(aside.resolve("d/f0"));
+        awaitHalt("not in its place");
+        assertThat(entries()).isEqualTo(6);
+        Files.delete(solo.folder);
+        Files.createSymbolicLink(solo.folder, Files.createDirectory(home.resolve("empty")));
+        awaitHalt("not in its place");
+        Files.delete(solo.folder);
+        Files.move(aside, solo.folder);
+        awaitEntries(5);
+    }
+
+    @Test
+    void whatCannotBeReadIsNotGone() throws Exception {
+        FaultyRoot.Faults faults = new FaultyRoot.Faults();
+        solo.seen = root -> FaultyRoot.of(root, faults);
+        makeFiles("d", 5);
+        solo.start();
+        for (String operation : new String[] {"list", "stat"}) {
+            for (Errno errno : new Errno[] {Errno.PERMISSION, Errno.DEVICE_FAILED}) {
+                int metBefore = faults.met();
+                faults.set(operation, errno);
+                var scanned = solo.replica().barrier(true);
+                solo.until(() -> faults.met() > metBefore);
+                faults.clear();
+                solo.answer(scanned);
+                assertThat(entries()).isEqualTo(6);
+            }
+        }
+        removeFiles("d", 1);
+        awaitEntries(5);
+    }
+
+    /// The folder disappears after the scan that misses a file, and before the proposal.
+    @Test
+    void folderIsLookedAtOnceMoreBeforeAnythingIsProposed() throws Exception {
+        makeFiles("d", 5);
+        Path marker = solo.folder.resolve(".lockstep");
+        Path aside = home.resolve("marker");
+        boolean[] isArmed = {false};
+        Deed deed = () -> {
+            if (isArmed[0] && Files.exists(marker)) {
+                Files.move(marker, aside);
+            }
+        };
+        solo.seen = root -> root.location().equals(solo.folder) ? whenMissed(root, "d/f0", deed) : root;
+        solo.start();
+        removeFiles("d", 1);
+        isArmed[0] = true;
+        scan();
+        assertThat(solo.status().deletionsHalted()).contains("marker");
+        assertThat(entries()).isEqualTo(6);
+        isArmed[0] = false;
+        Files.move(aside, marker);
+        awaitEntries(5);
+    }
+
+    /// The event queue overflows when the path is found missing.
+    private void loseEventsOnceMissed(String path) {
+        onceMissed(path, () -> {
+            for (int i = 0; i < 20_005; i++) {
+                solo.replica().hint(new Hint.Dirty(RelativePath.of("other"), Hint.Cause.DELETED));
+            }
+        });
+    }
+
+    private void onceMissed(String path, Deed deed) {
+        boolean[] isDone = {false};
+        Deed once = () -> {
+            if (!isDone[0]) {
+                isDone[0] = true;
+                deed.run();
+            }
+        };
+        solo.seen = root -> root.location().equals(solo.folder) ? whenMissed(root, path, once) : root;
+    }
+
+    private interface Deed {
+        void run() throws IOException;
+    }
+
+    /// A root that acts as soon as the path was found missing.
+    private static FolderRoot whenMissed(FolderRoot root, String path, Deed deed) {
+        RelativePath missed = RelativePath.of(path);
+        return (FolderRoot) Proxy.newProxyInstance(
+                FolderRoot.class.getClassLoader(), new Class<?>[] {FolderRoot.class}, (proxy, method, arguments) -> {
+                    @Nullable Object result;
+                    try {
+                        result = method.invoke(root, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                    boolean isMissed = method.getName().equals("stat") && missed.equals(arguments[0]);
+                    if (isMissed && !(result instanceof Stamp)) {
+                        deed.run();
+                    }
+                    return result;
+                });
+    }
+}

@@ -1,0 +1,256 @@
+package dev.lockstep.replication.replica;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.OrdinaryUser;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.owners.LocalUsers;
+import dev.lockstep.disk.owners.Owners;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One folder of a cluster that replicates owners by number. On every Debian 1 is daemon, and 33 is www-data.
+final class OwnerNumbersTest {
+    private static final Content DIRECTORY = new Content.Directory();
+
+    @TempDir
+    private Path home;
+
+    private SoloFolder solo;
+
+    @BeforeEach
+    void found() throws IOException {
+        solo = new SoloFolder(home);
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may give files away");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    @Test
+    void numbersAndBitsOfDirectoriesAreProposedAndSetuidIsNot() throws Exception {
+        startByNumber();
+        set(Files.createDirectory(at("team")), 33, 02775);
+        set(Files.writeString(at("team/key"), "secret"), 0, 0600);
+        set(Files.writeString(at("tool"), "program"), 0, 07755);
+        solo.awaitSettled();
+        assertThat(agreed("team")).isEqualTo("2775 +33:+33");
+        assertThat(agreed("team/key")).isEqualTo("600 +0:+0");
+        assertThat(agreed("tool")).isEqualTo("755 +0:+0");
+
+        set(at("team"), 1000, 05777);
+        solo.awaitSettled();
+        assertThat(agreed("team")).isEqualTo("1777 +1000:+1000");
+        assertQuiet("");
+    }
+
+    @Test
+    void numbersAndBitsAreSetAndNothingIsInherited() throws Exception {
+        startByNumber();
+        peerMakes("team", DIRECTORY, 02775, "+33");
+        peerMakes("team/plain", DIRECTORY, 0755, "+0");
+        peerMakes("team/key", SoloFolder.file("secret"), 0600, "+0", "secret");
+        solo.awaitSettled();
+        assertThat(onDisk("team")).isEqualTo("2775 33:33");
+        assertThat(onDisk("team/plain")).isEqualTo("755 0:0");
+        assertThat(onDisk("team/key")).isEqualTo("600 0:0");
+
+        peerSets("team", new Attributes(01777, 0, "+0", "+0"));
+        assertThat(onDisk("team")).isEqualTo("1777 0:0");
+        assertQuiet("");
+    }
+
+    @Test
+    void withoutTheAgreementNoMemberMakesFilesOfRootOrSetsBits() throws Exception {
+        solo.start();
+        peerMakes("web", DIRECTORY, 02775, "www-data");
+        peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
+        solo.awaitSettled();
+        assertThat(onDisk("web")).isEqualTo("775 33:33");
+        assertThat(onDisk("web/key")).isEqualTo("644 33:33");
+    }
+
+    @Test
+    void agreementChangesNoEntryAndOlderOnesKeepTheirNamesUntilTheOwnerChanges() throws Exception {
+        set(Files.writeString(at("f"), "content"), 33, 0644);
+        Files.writeString(at("key"), "secret");
+        solo.start();
+        solo.peerAgreesOnOwnerNumbers();
+        assertQuiet("");
+        solo.stop();
+        long before = solo.logIndex();
+        solo.start();
+        assertThat(solo.logIndex()).isEqualTo(before);
+
+        set(Files.writeString(at("f"), " and more", StandardOpenOption.APPEND), 33, 0600);
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 www-data:www-data");
+        Files.setAttribute(at("f"), "unix:uid", 1);
+        set(Files.writeString(at("next"), "new secret"), 0, 0600);
+        Files.move(at("next"), at("key"), StandardCopyOption.REPLACE_EXISTING);
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 +1:www-data");
+        assertThat(agreed("key")).isEqualTo("600 +0:+0");
+        assertThat(solo.conflictCopies()).isEmpty();
+    }
+
+    @Test
+    void bitFromBeforeTheAgreementStaysHereAndIsNamed() throws Exception {
+        set(Files.createDirectory(at("tmp")), 0, 01777);
+        solo.start();
+        solo.peerAgreesOnOwnerNumbers();
+        assertQuiet("a setgid or sticky bit is set only here on tmp");
+        peerSets("tmp", new Attributes(02770, 0, "+33", "+33"));
+        assertThat(onDisk("tmp")).isEqualTo("3770 33:33");
+        assertThat(agreed("tmp")).isEqualTo("2770 +33:+33");
+    }
+
+    @Test
+    void conversionLeavesTheSetuidBitOfThisNodeAndAChownDoesNot() throws Exception {
+        set(Files.writeString(at("tool"), "program"), 0, 04755);
+        startByNumber();
+        peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));
+        assertThat(onDisk("tool")).isEqualTo("4755 0:0");
+        assertQuiet("");
+        peerSets("tool", solo.entry("tool").attributes().ownedBy("+33", "+0"));
+        assertThat(onDisk("tool")).isEqualTo("755 33:0");
+    }
+
+    @Test
+    void nameInAnOlderListCanStillBeRemoved() throws Exception {
+        Files.writeString(at("f"), "content");
+        allow("f", "u::rw,u:1:r,u:33:r,g::-,m::r,o::-");
+        solo.start();
+        solo.peerAgreesOnOwnerNumbers();
+        allow("f", "u::rw,u:2:r,u:33:r,g::-,m::r,o::-");
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 :,u::rw,u:+2:r,u:www-data:r,g::-,m::r,o::-");
+    }
+
+    @Test
+    void filesThatWereScannedWhileTheLogWasReadGetNumbers() throws Exception {
+        set(Files.createDirectory(at("team")), 33, 02775);
+        solo.launchBehind();
+        solo.until(() -> solo.status().isFirstScanDone());
+        solo.peerAgreesOnOwnerNumbers();
+        solo.replica().caughtUp();
+        solo.awaitSettled();
+        assertThat(agreed("team")).isEqualTo("2775 +33:+33");
+    }
+
+    @Test
+    void nodeWithoutRightsKeepsWhatWasAgreedAndSaysSo() throws Exception {
+        OrdinaryUser.own(home);
+        OrdinaryUser.run(() -> {
+            startByNumber();
+            peerMakes("tmp", DIRECTORY, 01777, "+33");
+            peerMakes("tmp/key", SoloFolder.file("secret"), 0600, "+0", "secret");
+            solo.awaitSettled();
+            assertThat(onDisk("tmp")).startsWith("1777 ");
+            Files.writeString(at("tmp/key"), " and more", StandardOpenOption.APPEND);
+            solo.awaitSettled();
+            assertThat(agreed("tmp/key")).isEqualTo("600 +0:+0");
+            // The thread is still in the group of root.
+            assertQuiet("group 33 is not set here, user 33 is not set here, user root is not set here");
+            return null;
+        });
+    }
+
+    @Test
+    void conversionTakesTheIdsOfThisNodeOnlyIfTheyAreAsAgreed() {
+        Owners owners = new Owners(() -> 0, () -> true);
+        Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
+        assertThat(owners.inNumbers(
+                        new Attributes(01750, 0, "www-data", ",u::rwx,u:daemon:r,g::-,m::r,o::-"), web.ownedBy(33, 0)))
+                .contains(new Attributes(03750, 0, "+33", "+0,u::rwx,u:+1:r,g::-,m::r,o::-"));
+        assertThat(owners.inNumbers(new Attributes(0750, 0, "nobody-has-this-name", "www-data"), web))
+                .isEmpty();
+        assertThat(owners.inNumbers(new Attributes(0700, 0), web))
+                .as("root has closed it elsewhere")
+                .isEmpty();
+    }
+
+    @Test
+    void requestsMakeEntriesOfTheirUserButNeverOfRoot() {
+        LocalUsers users = new LocalUsers(() -> 0, () -> true);
+        Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "");
+        assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));
+        assertThat(users.ofNew(0, Kind.FILE, team)).isEqualTo(new Attributes(0644, 0, "", "+1"));
+        assertThat(users.isOwner(33, new Attributes(0600, 0, "+33", "+33"))).isTrue();
+    }
+
+    private void startByNumber() throws IOException {
+        solo.start();
+        solo.peerAgreesOnOwnerNumbers();
+    }
+
+    private void peerMakes(String path, Content content, int mode, String owner, String... contents) {
+        Attributes attributes = new Attributes(mode, 1, owner, owner);
+        solo.peerCommits(
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+    }
+
+    private void peerSets(String path, Attributes to) {
+        Entry entry = solo.entry(path);
+        solo.peerCommits(Change.SetAttributes.between(entry.id(), entry.attributes(), to));
+        solo.awaitSettled();
+    }
+
+    private void assertQuiet(String unset) {
+        long before = solo.logIndex();
+        solo.awaitSettled();
+        solo.awaitSettled();
+        assertThat(solo.logIndex()).as("the log is still").isEqualTo(before);
+        assertThat(solo.status().ownersUnset()).isEqualTo(unset);
+    }
+
+    private String agreed(String path) {
+        Attributes agreed = solo.entry(path).attributes();
+        return "%o %s:%s".formatted(agreed.mode(), agreed.owner(), agreed.group());
+    }
+
+    private String onDisk(String path) throws IOException {
+        try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
+            Stamp stamp = requireNonNull(root.stat(RelativePath.of(path)));
+            return "%o %d:%d".formatted(stamp.mode(), stamp.owner(), stamp.group());
+        }
+    }
+
+    private void allow(String path, String lists) throws IOException {
+        try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
+            RelativePath at = RelativePath.of(path);
+            assumeTrue(
+                    root.rights(at, requireNonNull(root.stat(at))).setLists(0640, lists), "a file system with lists");
+        }
+    }
+
+    private Path at(String path) {
+        return solo.folder.resolve(path);
+    }
+
+    private static void set(Path entry, int id, int mode) throws IOException {
+        Files.setAttribute(entry, "unix:uid", id);
+        Files.setAttribute(entry, "unix:gid", id);
+        Files.setAttribute(entry, "unix:mode", mode);
+    }
+}

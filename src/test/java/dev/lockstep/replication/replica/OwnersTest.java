@@ -1,0 +1,528 @@
+package dev.lockstep.replication.replica;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.OrdinaryUser;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.IndexRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Owners of files, here and on other nodes: with root rights, which allow to change them, and without.
+final class OwnersTest {
+    private static final String WEB = "www-data";
+    private static final String STRANGER = "nobody-has-this-name";
+    private static final int NAMELESS = 987_654;
+    private static final String NUMBER = "+" + NAMELESS;
+    private static final String PAYROLL = "u::rw,u:daemon:r,g::-,m::r,o::-";
+    private static final String TEAM =
+            "u::rwx,g::rx,g:daemon:rwx,m::rwx,o::-,d:u::rwx,d:g::rx,d:g:daemon:rwx,d:m::rwx,d:o::-";
+
+    @TempDir
+    private Path home;
+
+    private SoloFolder solo;
+
+    @BeforeEach
+    void found() throws IOException {
+        solo = new SoloFolder(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    @Test
+    void everySortOfEntryBelongsToItsUser() throws Exception {
+        assumeMayGiveAway();
+        solo.start();
+        peerMakes("directory", new Content.Directory(), WEB);
+        peerMakes("link", new Content.Symlink(Bytes.utf8("nowhere")), WEB);
+        peerMakes("small", SoloFolder.file("small"), WEB, "small");
+        for (String path : new String[] {"directory", "link", "small"}) {
+            awaitThere(path);
+            assertThat(owner(path)).as(path).isEqualTo(WEB + ":" + WEB);
+        }
+        assertNothingIsProposed();
+        assertThat(unset()).isEmpty();
+    }
+
+    @Test
+    void ownerAloneIsSetWithoutTouchingTheContent() throws Exception {
+        assumeMayGiveAway();
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), "", "content");
+        awaitThere("f");
+        Object inode = Files.getAttribute(solo.folder.resolve("f"), "unix:ino");
+        solo.peerCommits(owners("f", WEB, WEB));
+        solo.until(() -> owner("f").equals(WEB + ":" + WEB));
+        assertThat(Files.getAttribute(solo.folder.resolve("f"), "unix:ino")).isEqualTo(inode);
+        assertNothingIsProposed();
+    }
+
+    @Test
+    void nameThatDoesNotExistHereIsNeverReportedAsAnEdit() throws Exception {
+        assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
+    }
+
+    @Test
+    void ownerThatMayNotBeSetIsNeverReportedAsAnEdit() throws Exception {
+        OrdinaryUser.own(home);
+        OrdinaryUser.run(() -> {
+            assertWhatCannotBeSetIsKept(WEB, "is not set here");
+            return null;
+        });
+    }
+
+    private void assertWhatCannotBeSetIsKept(String name, String reason) throws Exception {
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), name, "content");
+        awaitThere("f");
+        assertThat(owner("f")).isEqualTo(owner(""));
+        assertNothingIsProposed();
+        assertThat(unset()).isEqualTo("group %s %s, user %s %s".formatted(name, reason, name, reason));
+
+        Files.writeString(solo.folder.resolve("f"), " and more", StandardOpenOption.APPEND);
+        solo.awaitSettled();
+        assertThat(solo.entry("f").content()).isEqualTo(SoloFolder.file("content and more"));
+        assertThat(solo.entry("f").attributes().owner()).isEqualTo(name);
+        assertThat(solo.entry("f").attributes().group()).isEqualTo(name);
+    }
+
+    @Test
+    void unknownNameLeavesTheOwnerThatWasThere() throws Exception {
+        assumeMayGiveAway();
+        solo.start();
+        peerMakes("f", SoloFolder.file("one"), WEB, "one");
+        awaitThere("f");
+        Entry before = solo.entry("f");
+        solo.peerCommits(
+                new Change.Put(
+                        solo.entryPath("f"),
+                        Optional.of(before.id()),
+                        before.revision(),
+                        SoloFolder.file("two"),
+                        new Attributes(0640, 2, STRANGER, "")),
+                "two");
+        solo.until(() -> solo.files().containsValue("two"));
+        assertThat(owner("f")).isEqualTo(WEB + ":" + WEB);
+        assertNothingIsProposed();
+    }
+
+    @Test
+    void rootIsNobodyElsewhere() throws Exception {
+        assumeMayGiveAway();
+        give("", WEB);
+        solo.start();
+        peerMakes("named", SoloFolder.file("named"), "root", "named");
+        peerMakes("unnamed", SoloFolder.file("unnamed"), "", "unnamed");
+        Files.writeString(solo.folder.resolve("local"), "local");
+        solo.awaitSettled();
+        assertThat(owner("named")).isEqualTo(WEB + ":" + WEB);
+        assertThat(owner("unnamed")).isEqualTo(WEB + ":" + WEB);
+        assertThat(owner("local")).isEqualTo("root:root");
+        assertThat(solo.entry("local").attributes().owner()).isEmpty();
+        assertThat(solo.entry("local").attributes().group()).isEmpty();
+    }
+
+    @Test
+    void closedFileOfRootThatGetsTheOwnerOfItsDirectoryIsNamed() throws Exception {
+        assumeMayGiveAway();
+        give("", WEB);
+        solo.start();
+        peerMakes("page", SoloFolder.file("page"), 0644, "", "page");
+        awaitThere("page");
+        solo.awaitSettled();
+        assertThat(unset()).isEmpty();
+
+        peerMakes("key", SoloFolder.file("key"), 0600, "", "key");
+        awaitThere("key");
+        solo.awaitSettled();
+
+        assertThat(unset()).isEqualTo("user www-data can read root's closed key here");
+    }
+
+    @Test
+    void whoHasNoNameHasTheSameNumberEverywhere() throws Exception {
+        assumeMayGiveAway();
+        Files.createDirectory(solo.folder.resolve("uploads"));
+        give("uploads", NAMELESS);
+        solo.start();
+        assertThat(owners("uploads")).isEqualTo(NUMBER + ":" + NUMBER);
+        peerMakes("directory", new Content.Directory(), NUMBER);
+        peerMakes("f", SoloFolder.file("content"), WEB, "content");
+        awaitThere("f");
+        solo.peerCommits(owners("f", NUMBER, NUMBER));
+        for (String path : new String[] {"directory", "f"}) {
+            solo.until(() -> owner(path).equals(NAMELESS + ":" + NAMELESS));
+        }
+        assertNothingIsProposed();
+        assertThat(unset()).isEmpty();
+    }
+
+    /// Whoever has the number here is not who had it there.
+    @Test
+    void numberThatHasANameHereGetsNothingUntilItIsGivenByHand() throws Exception {
+        assumeMayGiveAway();
+        int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
+        give("", "root");
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), "+" + web, "content");
+        awaitThere("f");
+        assertThat(owner("f")).isEqualTo("root:root");
+        assertNothingIsProposed();
+        assertThat(unset()).isEqualTo("group %s is %s here, user %s is %s here".formatted(web, WEB, web, WEB));
+
+        give("f", WEB);
+        assertNothingIsProposed();
+        solo.stop();
+        solo.start();
+        assertThat(unset()).as("by a new comparison").isEmpty();
+        assertThat(owners("f")).isEqualTo("+" + web + ":+" + web);
+    }
+
+    /// Older builds replicated no numbers: the cluster does not hear of all their files at the update.
+    @Test
+    void numberThatWasNotAgreedIsProposedOnlyWhenSomebodySetsIt() throws Exception {
+        assumeMayGiveAway();
+        give("", NAMELESS);
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), "", "content");
+        awaitThere("f");
+        assertThat(owner("f")).isEqualTo(NAMELESS + ":" + NAMELESS);
+        assertNothingIsProposed();
+        Files.writeString(solo.folder.resolve("f"), " and more", StandardOpenOption.APPEND);
+        solo.awaitSettled();
+        assertThat(owners("f")).isEqualTo(":");
+        give("f", NAMELESS + 1);
+        solo.awaitSettled();
+        assertThat(owners("f")).isEqualTo("+%1$s:+%1$s".formatted(NAMELESS + 1));
+    }
+
+    @Test
+    void fileGivenToRootIsRootsWhereItsDirectoryIs() throws Exception {
+        assumeMayGiveAway();
+        solo.start();
+        peerMakes("jail", new Content.Directory(), WEB);
+        peerMakes("jail/f", SoloFolder.file("content"), WEB, "content");
+        awaitThere("jail/f");
+        solo.peerCommits(owners("jail/f", "root", "root"));
+        assertNothingIsProposed();
+        assertThat(owner("jail/f"))
+                .as("no node makes another one create files of root")
+                .isEqualTo(WEB + ":" + WEB);
+        assertThat(unset()).isEqualTo("group root is not set here, user root is not set here");
+
+        solo.peerCommits(owners("jail", "root", "root"));
+        solo.until(() -> owner("jail").equals("root:root"));
+        give("jail/f", "root");
+        assertNothingIsProposed();
+        solo.stop();
+        solo.start();
+        assertThat(unset()).as("by a new comparison").isEmpty();
+    }
+
+    @Test
+    void givingAFileToRootIsProposedAndReplacingItAsRootIsNot() throws Exception {
+        assumeMayGiveAway();
+        for (String path : new String[] {"given", "replaced"}) {
+            Files.writeString(solo.folder.resolve(path), "content");
+            give(path, WEB);
+        }
+        solo.start();
+        give("given", "root");
+        Files.writeString(solo.folder.resolve("new"), "new content");
+        Files.move(solo.folder.resolve("new"), solo.folder.resolve("replaced"), StandardCopyOption.REPLACE_EXISTING);
+        solo.awaitSettled();
+        assertThat(owners("given")).isEqualTo("root:root");
+        assertThat(owners("replaced")).isEqualTo(":");
+        assertNothingIsProposed();
+    }
+
+    @Test
+    void chownHereIsProposedAsAttributesAlone() throws Exception {
+        assumeMayGiveAway();
+        Files.writeString(solo.folder.resolve("f"), "content");
+        solo.start();
+        Entry before = solo.entry("f");
+        give("f", WEB);
+        solo.awaitSettled();
+        assertThat(solo.entry("f").attributes()).isEqualTo(before.attributes().ownedBy(WEB, WEB));
+        assertThat(solo.entry("f").revision()).as("the content is no new one").isEqualTo(before.revision());
+        assertNothingIsProposed();
+    }
+
+    // --- access control lists ---
+
+    @Test
+    void listsAreAsAgreedAndNoEdits() throws Exception {
+        assumeLists();
+        solo.start();
+        allow("", 0755, "d:u::rwx,d:g::rwx,d:u:1:rwx,d:m::rwx,d:o::rx");
+        peerMakes("plain", SoloFolder.file("plain"), 0640, "", "plain");
+        peerMakes("directory", new Content.Directory(), 0755, "");
+        peerMakes("payroll", SoloFolder.file("payroll"), 0600, "," + PAYROLL, "payroll");
+        peerMakes("team", new Content.Directory(), 0750, WEB + "," + TEAM);
+        awaitThere("team");
+        solo.awaitSettled();
+        assertThat(allowed("plain")).as("nothing is inherited").isEqualTo("640 ");
+        assertThat(allowed("directory")).as("nothing is inherited").isEqualTo("755 ");
+        assertThat(allowed("payroll")).isEqualTo("640 " + PAYROLL.replace("daemon", "1"));
+        assertThat(allowed("team")).isEqualTo("770 " + TEAM.replace("daemon", "1"));
+        assertNothingIsProposed();
+        assertThat(unset()).isEmpty();
+
+        Entry payroll = solo.entry("payroll");
+        solo.peerCommits(
+                Change.SetAttributes.between(payroll.id(), payroll.attributes(), new Attributes(0640, 1, "", "")));
+        solo.until(() -> allowed("payroll").equals("640 "));
+        assertNothingIsProposed();
+    }
+
+    @Test
+    void listThatIsSetHereIsProposedAsAttributesAlone() throws Exception {
+        assumeLists();
+        Files.writeString(solo.folder.resolve("f"), "content");
+        Files.createDirectory(solo.folder.resolve("team"));
+        solo.start();
+        Entry before = solo.entry("f");
+        allow("f", 0640, PAYROLL.replace("daemon", "1"));
+        allow("team", 0770, TEAM.replace("daemon", "1"));
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
+        assertThat(agreed("team")).isEqualTo("750 ," + TEAM);
+        assertThat(solo.entry("f").revision()).as("the content is no new one").isEqualTo(before.revision());
+
+        Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw----r--"));
+        solo.awaitSettled();
+        assertThat(agreed("f")).as("chmod has changed the mask").isEqualTo("600 ,u::rw,u:daemon:r,g::-,m::-,o::r");
+        assertNothingIsProposed();
+        allow("f", 0604, "");
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("604 ");
+    }
+
+    @Test
+    void whoIsMissingHereStaysInTheList() throws Exception {
+        assumeLists();
+        solo.start();
+        String list = "u::rw,u:daemon:r,u:" + STRANGER + ":rw,g::-,m::rw,o::-";
+        peerMakes("f", SoloFolder.file("content"), 0600, "," + list, "content");
+        peerMakes("g", SoloFolder.file("content"), 0600, ",u::rw,u:" + STRANGER + ":r,g::-,m::r,o::-", "content");
+        awaitThere("g");
+        assertThat(allowed("f")).isEqualTo("660 u::rw,u:1:r,g::-,m::rw,o::-");
+        assertThat(allowed("g")).isEqualTo("600 ");
+        assertNothingIsProposed();
+        assertThat(unset()).isEqualTo("user " + STRANGER + " does not exist here");
+
+        Files.writeString(solo.folder.resolve("f"), " and more", StandardOpenOption.APPEND);
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 ," + list);
+        allow("f", 0640, "u::rw,u:1:-,g::-,m::r,o::-");
+        solo.awaitSettled();
+        assertThat(agreed("f")).isEqualTo("600 ,u::rw,u:daemon:-,u:" + STRANGER + ":rw,g::-,m::r,o::-");
+    }
+
+    @Test
+    void listForSomebodyWithoutNameHasTheNumber() throws Exception {
+        assumeLists();
+        Files.writeString(solo.folder.resolve("f"), "content");
+        String list = "u::rw,u:%s:r,u:%s:r,g::-,m::r,o::-";
+        allow("f", 0640, list.formatted(1, NAMELESS));
+        solo.start();
+        assertThat(agreed("f")).isEqualTo("600 ," + list.formatted(NUMBER, "daemon"));
+        peerMakes("g", SoloFolder.file("content"), 0600, "," + list.formatted(NUMBER, "daemon"), "content");
+        awaitThere("g");
+        assertThat(allowed("g")).isEqualTo("640 " + list.formatted(1, NAMELESS));
+        assertThat(unset()).isEmpty();
+        assertNothingIsProposed();
+    }
+
+    /// Builds without access control lists recorded none, and took the mask for the rights of the group.
+    @Test
+    void listThatAnOlderBuildDidNotSeeIsFound() throws Exception {
+        assumeLists();
+        Files.writeString(solo.folder.resolve("f"), "content");
+        Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw-r-----"));
+        solo.start();
+        solo.stop();
+        allow("f", 0640, PAYROLL.replace("daemon", "1"));
+        IndexRecord record = requireNonNull(solo.recorded("f"));
+        solo.index.put(record.seen(stamp("f").having(null), true));
+        assertThat(agreed("f")).isEqualTo("640 ");
+        solo.start();
+        assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
+        assertNothingIsProposed();
+    }
+
+    /// Such a build parsed the list as a part of the group name.
+    @Test
+    void listThatAnOlderBuildDidNotSetIsSet() throws Exception {
+        assumeLists();
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), 0600, WEB + "," + PAYROLL, "content");
+        awaitThere("f");
+        solo.awaitSettled();
+        solo.stop();
+        allow("f", 0600, "");
+        IndexRecord record = requireNonNull(solo.recorded("f"));
+        solo.index.put(record.seen(stamp("f").having(null), true));
+        long before = solo.logIndex();
+        solo.start();
+        assertThat(allowed("f")).isEqualTo("640 " + PAYROLL.replace("daemon", "1"));
+        assertThat(solo.logIndex()).isEqualTo(before);
+    }
+
+    @Test
+    void listsAreNoEditsAfterAPowerLoss() throws Exception {
+        assumeLists();
+        solo.start();
+        peerMakes("f", SoloFolder.file("content"), 0600, "," + PAYROLL, "content");
+        peerMakes("team", new Content.Directory(), 0750, "," + TEAM);
+        awaitThere("team");
+        solo.awaitSettled();
+        solo.stop();
+        long before = solo.logIndex();
+        solo.startAfterPowerLoss(0);
+        solo.awaitSettled();
+        assertThat(solo.logIndex()).isEqualTo(before);
+        assertThat(allowed("f")).isEqualTo("640 " + PAYROLL.replace("daemon", "1"));
+    }
+
+    private void assumeLists() throws IOException {
+        assumeTrue(
+                Files.readAllLines(Path.of("/etc/passwd")).stream().anyMatch(line -> line.startsWith("daemon:x:1:")),
+                "a Debian has the user daemon");
+        Path probe = Files.createFile(home.resolve("probe"));
+        try (NativeFolderRoot root = NativeFolderRoot.open(home)) {
+            RelativePath path = RelativePath.of(home.relativize(probe).toString());
+            Stamp stamp = requireNonNull(root.stat(path));
+            assumeTrue(
+                    root.rights(path, stamp).setLists(0640, "u::rw,u:1:r,g::-,m::r,o::-"), "a file system with lists");
+        }
+    }
+
+    private void allow(String path, int mode, String lists) throws IOException {
+        try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
+            assertThat(root.rights(RelativePath.of(path), stamp(path)).setLists(mode, lists))
+                    .isTrue();
+        }
+    }
+
+    private Stamp stamp(String path) throws IOException {
+        try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
+            RelativePath at = RelativePath.of(path);
+            return requireNonNull(at.isRoot() ? root.stat(at) : root.statWithLists(at));
+        }
+    }
+
+    /// Mode and lists on disk.
+    private String allowed(String path) throws IOException {
+        Stamp stamp = stamp(path);
+        return Integer.toOctalString(stamp.mode()) + " " + stamp.lists();
+    }
+
+    /// User and group of the entry.
+    private String owners(String path) {
+        Attributes attributes = solo.entry(path).attributes();
+        return attributes.owner() + ":" + attributes.group();
+    }
+
+    /// Mode and group of the entry.
+    private String agreed(String path) {
+        Attributes attributes = solo.entry(path).attributes();
+        return Integer.toOctalString(attributes.mode()) + " " + attributes.group();
+    }
+
+    // --- the cluster ---
+
+    private void peerMakes(String path, Content content, int mode, String group, String... contents) {
+        Attributes attributes = new Attributes(mode, 1, "", group);
+        solo.peerCommits(
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+    }
+
+    private void peerMakes(String path, Content content, String owner, String... contents) {
+        Attributes attributes = new Attributes(0640, 1, owner, owner);
+        solo.peerCommits(
+                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+    }
+
+    private Change owners(String path, String owner, String group) {
+        Entry entry = solo.entry(path);
+        return Change.SetAttributes.between(
+                entry.id(), entry.attributes(), entry.attributes().ownedBy(owner, group));
+    }
+
+    // --- the disk ---
+
+    private void awaitThere(String path) {
+        solo.until(() -> Files.exists(solo.folder.resolve(path), LinkOption.NOFOLLOW_LINKS));
+    }
+
+    private void assertNothingIsProposed() {
+        long before = solo.logIndex();
+        solo.awaitSettled();
+        solo.awaitSettled();
+        assertThat(solo.logIndex()).as("the log is still").isEqualTo(before);
+    }
+
+    private String unset() {
+        return solo.status().ownersUnset();
+    }
+
+    /// User and group.
+    private String owner(String path) throws IOException {
+        Path file = solo.folder.resolve(path);
+        return Files.getAttribute(file, "posix:owner", LinkOption.NOFOLLOW_LINKS) + ":"
+                + Files.getAttribute(file, "posix:group", LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private Path give(String path, String name) throws IOException {
+        Path file = solo.folder.resolve(path);
+        UserPrincipalLookupService names = file.getFileSystem().getUserPrincipalLookupService();
+        Files.setAttribute(file, "posix:owner", names.lookupPrincipalByName(name));
+        return Files.setAttribute(file, "posix:group", names.lookupPrincipalByGroupName(name));
+    }
+
+    private void give(String path, int id) throws IOException {
+        Files.setAttribute(solo.folder.resolve(path), "unix:uid", id);
+        Files.setAttribute(solo.folder.resolve(path), "unix:gid", id);
+    }
+
+    private static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
+    }
+
+    private void assumeMayGiveAway() throws IOException {
+        assumeTrue(isRoot(), "only root may give files away");
+        try {
+            home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(WEB);
+        } catch (UserPrincipalNotFoundException unknown) {
+            assumeTrue(false, "a Debian has the user " + WEB);
+        }
+    }
+}

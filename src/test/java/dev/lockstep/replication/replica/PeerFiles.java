@@ -1,0 +1,104 @@
+package dev.lockstep.replication.replica;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.replication.transfer.PeerContents;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/// The files of another node, for a [SoloFolder] that has to fetch them. Each file contains its own path.
+
+final class PeerFiles implements PeerContents {
+    /// Contents that this node answers no request for.
+    final Set<String> withheld = new HashSet<>();
+
+    /// The number of spaces after the path in each file.
+    int padding;
+
+    private final SoloFolder solo;
+    private final Map<Digest, Bytes> contents = new HashMap<>();
+    private int sent;
+    private int requests;
+
+    /// Call this before the start.
+    PeerFiles(SoloFolder solo) {
+        this.solo = solo;
+        solo.peers = _ -> this;
+    }
+
+    /// `count` paths, with `each` of them in one directory below `top`.
+    static List<String> paths(String top, int count, int each) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "%s/%03d/%05d".formatted(top, i / each, i))
+                .toList();
+    }
+
+    /// Commits the files. The node gets them as a snapshot, without their contents.
+    void installSnapshot(List<String> paths) {
+        solo.isLogCut = true;
+        paths.forEach(this::commit);
+        solo.installSnapshot();
+    }
+
+    /// Commits a file. The commit reaches the node without the content, like that of a large file.
+    void commit(String path) {
+        String content = path + " ".repeat(padding);
+        Content.File file = SoloFolder.file(content);
+        contents.put(file.digest(), Bytes.utf8(content));
+        solo.peerCommits(put(path, file), solo.isLogCut ? new String[] {content} : new String[0]);
+    }
+
+    void link(String path, String target) {
+        solo.peerCommits(put(path, new Content.Symlink(Bytes.utf8(target))));
+    }
+
+    private Change put(String path, Content content) {
+        return new Change.Put(
+                solo.entryPath(path), Optional.empty(), Revision.NONE, content, new Attributes(0644, 1_000_000_000L));
+    }
+
+    /// The number of contents that were sent.
+    int sent() {
+        return sent;
+    }
+
+    int requests() {
+        return requests;
+    }
+
+    @Override
+    public CompletableFuture<Void> makeDurable(Content.File content) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
+        return CompletableFuture.failedFuture(new IOException("withheld"));
+    }
+
+    @Override
+    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> wanted) {
+        Map<Digest, Bytes> found = new HashMap<>();
+        for (Content.File file : wanted) {
+            Bytes bytes = contents.get(file.digest());
+            if (bytes != null && !withheld.contains(bytes.toUtf8())) {
+                found.put(file.digest(), bytes);
+            }
+        }
+        requests++;
+        sent += found.size();
+        return CompletableFuture.completedFuture(found);
+    }
+}

@@ -1,0 +1,151 @@
+package dev.lockstep.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.InlineContents;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexStore;
+import dev.lockstep.replication.replica.core.StageTimes;
+import dev.lockstep.replication.watch.Hint;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAccumulator;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Compares a folder with one that is ten times as large: the control loop may keep no more objects alive, work no
+/// longer in one turn, and work no more for each file. Work is counted in operations on the store of the index. The
+/// limits of the loop are lowered, so that even the small folder exceeds them.
+final class ScalingTest {
+    private static final int FILES = 1200;
+    private static final int IN_DIRECTORY = 200;
+    /// The stores and the test itself, and caches with a fixed limit that the small folder does not reach.
+    private static final List<Class<?>> NOT_COUNTED = List.of(
+            SoloFolder.class,
+            SteppedLoop.class,
+            PeerFiles.class,
+            Catalog.class,
+            IndexStore.class,
+            FolderIndex.class,
+            ContentStore.class,
+            InlineContents.class,
+            FolderRoot.class,
+            StageTimes.class);
+
+    private record Cost(int liveObjects, long longestTurn, double workForEachFile) {}
+
+    private interface Operation {
+        void run() throws Exception;
+    }
+
+    @Test
+    void heapAndWorkForEachFileDoNotGrowWithTheFolder(@TempDir Path home) throws Exception {
+        Map<String, Cost> small = costs(home.resolve("small"), FILES);
+        Map<String, Cost> large = costs(home.resolve("large"), 10 * FILES);
+
+        SoftAssertions soft = new SoftAssertions();
+        small.forEach((operation, before) -> {
+            Cost after = Objects.requireNonNull(large.get(operation));
+            System.out.println(operation + ": " + before + " -> " + after);
+            soft.assertThat(after.liveObjects())
+                    .as("%s: live objects", operation)
+                    .isLessThan(2 * Math.max(FILES, before.liveObjects()));
+            soft.assertThat(after.longestTurn())
+                    .as("%s: longest turn", operation)
+                    .isLessThan(2 * Math.max(FILES, before.longestTurn()));
+            soft.assertThat(after.workForEachFile())
+                    .as("%s: work", operation)
+                    .isLessThan(1.3 * before.workForEachFile());
+        });
+        soft.assertThat(Objects.requireNonNull(large.get("renaming")).workForEachFile() * 10)
+                .as("the whole work of a rename")
+                .isLessThan(2 * Objects.requireNonNull(small.get("renaming")).workForEachFile());
+        soft.assertAll();
+    }
+
+    /// The commits arrive by the log, and faster than their contents.
+    @Test
+    void heapDoesNotGrowWithTheBacklog(@TempDir Path home) throws Exception {
+        int small = liveObjectsWithBacklog(home.resolve("small"), FILES / 4);
+        int large = liveObjectsWithBacklog(home.resolve("large"), 10 * FILES / 4);
+        assertThat(large).isLessThan(2 * small);
+    }
+
+    private static int liveObjectsWithBacklog(Path home, int files) throws Exception {
+        SoloFolder solo = new SoloFolder(home);
+        try {
+            solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 128);
+            PeerFiles peer = new PeerFiles(solo);
+            List<String> paths = PeerFiles.paths("uploads", files, IN_DIRECTORY);
+            peer.withheld.addAll(paths);
+            solo.start();
+            paths.forEach(peer::commit);
+            solo.pass(Duration.ofSeconds(1));
+            assertThat(solo.status().toPlace()).isGreaterThanOrEqualTo(files);
+            return LiveObjects.from(solo.replica(), NOT_COUNTED);
+        } finally {
+            solo.close();
+        }
+    }
+
+    private static Map<String, Cost> costs(Path home, int files) throws Exception {
+        SoloFolder solo = new SoloFolder(home);
+        try {
+            solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 128);
+            PeerFiles peer = new PeerFiles(solo);
+            List<String> paths = PeerFiles.paths("uploads", files, IN_DIRECTORY);
+            solo.start();
+            Map<String, Cost> costs = new LinkedHashMap<>();
+            costs.put("joining", measure(solo, files, () -> {
+                peer.installSnapshot(paths);
+                solo.answer(solo.replica().placed(solo.logIndex(), Set.of()));
+            }));
+            assertThat(solo.files()).hasSize(files);
+            solo.stop();
+            costs.put("restarting", measure(solo, files, solo::start));
+            solo.pass(Duration.ofSeconds(1));
+            costs.put("renaming", measure(solo, files, () -> {
+                Files.move(solo.folder.resolve("uploads"), solo.folder.resolve("media"));
+                solo.replica().hint(new Hint.Moved(RelativePath.of("uploads"), RelativePath.of("media")));
+                solo.barrier(false);
+            }));
+            costs.put("deleting", measure(solo, files, () -> {
+                for (String path : paths) {
+                    Files.delete(solo.folder.resolve(path.replace("uploads", "media")));
+                }
+                solo.replica().repairs().resumeDeletions();
+                solo.barrier(false);
+            }));
+            assertThat(solo.catalog.read(Catalog.View::entries)).isEqualTo(files / IN_DIRECTORY + 1);
+            return costs;
+        } finally {
+            solo.close();
+        }
+    }
+
+    private static Cost measure(SoloFolder solo, int files, Operation operation) throws Exception {
+        LongAccumulator live = new LongAccumulator(Math::max, 0);
+        LongAccumulator longest = new LongAccumulator(Math::max, 0);
+        long before = solo.records.operations();
+        solo.aroundTurn = turn -> {
+            long began = solo.records.operations();
+            turn.run();
+            longest.accumulate(solo.records.operations() - began);
+            live.accumulate(LiveObjects.from(solo.replica(), NOT_COUNTED));
+        };
+        operation.run();
+        solo.aroundTurn = Runnable::run;
+        return new Cost(live.intValue(), longest.get(), (double) (solo.records.operations() - before) / files);
+    }
+}

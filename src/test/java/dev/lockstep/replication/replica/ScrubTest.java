@@ -1,0 +1,188 @@
+package dev.lockstep.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.decay.Decay;
+import dev.lockstep.history.verify.Scrub;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Files whose content is damaged although their stamps did not change. There are no peers: good copies come from
+/// the history.
+class ScrubTest {
+    private static final String GOOD = "good ".repeat(2000);
+    /// Too large for the log, which would bring it back.
+    private static final String LARGE = GOOD.repeat(10);
+
+    private Path home;
+    private SoloFolder solo;
+
+    @BeforeEach
+    void open() throws IOException {
+        home = Files.createTempDirectory(Decay.memory(), "scrub");
+        solo = new SoloFolder(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+        try (Stream<Path> paths = Files.walk(home)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static String name(String content) {
+        return Digest.of(Bytes.utf8(content)).toString();
+    }
+
+    private void keep(String content) throws IOException {
+        Files.writeString(solo.state.resolve("history").resolve(name(content)), content);
+    }
+
+    private Scrub.Progress scrub() {
+        solo.startScrub();
+        return awaitScrubEnded();
+    }
+
+    private Scrub.Progress awaitScrubEnded() {
+        solo.untilOtherThread(() -> !solo.scrub().progress().isRunning());
+        return solo.scrub().progress();
+    }
+
+    private void scrubUntilDamageIsFound() {
+        solo.startScrub();
+        solo.untilOtherThread(() -> solo.scrub().progress().files() == 1);
+        assertThat(solo.scrub().progress().damaged()).hasSize(1);
+        solo.turn();
+    }
+
+    /// Creates a replicated file, and then changes a byte of it on disk.
+    private Path spoilt() throws IOException {
+        return spoilt(GOOD);
+    }
+
+    private Path spoilt(String content) throws IOException {
+        Path file = solo.folder.resolve("f");
+        Files.writeString(file, content);
+        solo.start();
+        try (Decay decay = new Decay(file)) {
+            solo.awaitSettled();
+            decay.spoil(7);
+        }
+        return file;
+    }
+
+    @Test
+    void rottenFileIsPlacedAgainAndNeverProposed() throws Exception {
+        Path file = spoilt();
+        String rot = Files.readString(file);
+        assertThat(rot).isNotEqualTo(GOOD);
+        var before = solo.entry("f");
+        keep(GOOD);
+        solo.awaitSettled();
+        assertThat(solo.entry("f")).as("a scan sees nothing").isEqualTo(before);
+
+        Scrub.Progress progress = scrub();
+        assertThat(progress.damaged()).singleElement().satisfies(one -> {
+            assertThat(one.path()).isEqualTo(RelativePath.of("f"));
+            assertThat(one.reason()).contains("placed again");
+        });
+        assertThat(progress.isAllRepaired()).isTrue();
+        assertThat(progress.files()).isEqualTo(1);
+        assertThat(progress.bytes()).isEqualTo(GOOD.length());
+        assertThat(file).hasContent(GOOD);
+        solo.awaitSettled();
+        assertThat(solo.entry("f")).isEqualTo(before);
+        assertThat(solo.conflictCopies()).isEmpty();
+        assertThat(Files.readString(solo.state.resolve("history").resolve(name(rot))))
+                .isEqualTo(rot);
+        assertThat(Files.readString(solo.state.resolve("history").resolve(name(GOOD))))
+                .isEqualTo(GOOD);
+        assertThat(scrub().damaged()).isEmpty();
+    }
+
+    /// Without a good copy the file stays damaged, but an event at it does not turn the damage into an edit.
+    @Test
+    void rotIsNoEditHoweverTheFileIsTouched() throws Exception {
+        Path file = spoilt();
+        var before = solo.entry("f");
+        scrubUntilDamageIsFound();
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        solo.barrier(true);
+        assertThat(solo.entry("f").content()).isEqualTo(before.content());
+        keep(GOOD);
+        solo.until(() -> Files.readString(file).equals(GOOD));
+        solo.awaitSettled();
+        assertThat(solo.entry("f").content()).isEqualTo(before.content());
+    }
+
+    /// Its damage was found, and cannot be repaired.
+    private Path damagedWithoutACopy() throws IOException {
+        Path file = spoilt(LARGE);
+        for (String part : List.of("staged", "history")) {
+            for (String copy : solo.names(part)) {
+                Files.delete(solo.state.resolve(part).resolve(copy));
+            }
+        }
+        scrubUntilDamageIsFound();
+        assertThat(solo.status().isSettled()).isFalse();
+        return file;
+    }
+
+    @Test
+    void repairGoesOnAfterARestart() throws Exception {
+        Path file = damagedWithoutACopy();
+        solo.stop();
+        keep(LARGE);
+        solo.start();
+        assertThat(file).hasContent(LARGE);
+    }
+
+    /// Nobody has a good copy, so a conflict would leave the name to bytes that never come.
+    @Test
+    void editOfRottenFileIsAnEdit() throws Exception {
+        Path file = damagedWithoutACopy();
+        Files.writeString(file, "written anew");
+        solo.awaitSettled();
+        assertThat(solo.entry("f").content()).isEqualTo(SoloFolder.file("written anew"));
+        assertThat(file).hasContent("written anew");
+        assertThat(solo.conflictCopies()).isEmpty();
+        awaitScrubEnded();
+        assertThat(scrub().damaged()).isEmpty();
+    }
+
+    @Test
+    void filesThatAreRightAreLeftAlone() throws Exception {
+        Files.writeString(solo.folder.resolve("a"), "a");
+        Files.writeString(solo.folder.resolve("empty"), "");
+        Files.createDirectory(solo.folder.resolve("d"));
+        Files.writeString(solo.folder.resolve("d/b"), "b".repeat(3_000_000));
+        solo.start();
+        List<Object> stamps = stamps();
+        Scrub.Progress progress = scrub();
+        assertThat(progress.files()).isEqualTo(progress.filesTotal()).isEqualTo(3);
+        assertThat(progress.damaged()).isEmpty();
+        assertThat(progress.unreadable()).isEmpty();
+        assertThat(stamps()).isEqualTo(stamps);
+    }
+
+    private List<Object> stamps() throws IOException {
+        return List.of(
+                Files.getAttribute(solo.folder.resolve("a"), "unix:ctime"),
+                Files.getAttribute(solo.folder.resolve("empty"), "unix:ctime"),
+                Files.getAttribute(solo.folder.resolve("d/b"), "unix:ctime"));
+    }
+}

@@ -1,0 +1,253 @@
+package dev.lockstep.replication.replica.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.replication.replica.SoloFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A folder that is restored from a backup with its extended attributes, while its index stays.
+final class OlderDisksTest {
+    private static final Map<String, String> CURRENT =
+            Map.of("created", "new", "edited", "new", "kept", "same", "moved/to", "text");
+    private static final Map<String, String> OLD =
+            Map.of("deleted/file", "old", "edited", "old", "kept", "same", "from", "text");
+
+    @TempDir
+    private Path home;
+
+    private SoloFolder solo;
+
+    @BeforeEach
+    void makeBackupAndGoOn() throws Exception {
+        solo = new SoloFolder(home);
+        Files.createDirectory(solo.folder.resolve("deleted"));
+        for (Map.Entry<String, String> file : OLD.entrySet()) {
+            Files.writeString(solo.folder.resolve(file.getKey()), file.getValue());
+        }
+        solo.start();
+        solo.pass(Duration.ofSeconds(6));
+        solo.stopInOrder();
+        copy(solo.folder, home.resolve("backup"));
+        solo.start();
+        // In place of a peer that has the bytes.
+        solo.contents().keepHistory(SoloFolder.file("new").digest(), Bytes.utf8("new"));
+        solo.peerCreates("created", "new");
+        solo.peerEdits("edited", "new");
+        solo.peerMakesDirectory("moved");
+        solo.peerMoves("from", "moved/to");
+        solo.peerDeletes("deleted/file");
+        solo.peerDeletes("deleted");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    private void copy(Path from, Path to) throws Exception {
+        Process rsync = new ProcessBuilder("rsync", "-aX", "--checksum", "--delete", from + "/", to.toString())
+                .inheritIO()
+                .start();
+        assertThat(rsync.waitFor()).isZero();
+    }
+
+    private void restoreWhileStopped() throws Exception {
+        solo.stopInOrder();
+        copy(home.resolve("backup"), solo.folder);
+    }
+
+    private void assertHalts() throws IOException {
+        int proposals = solo.proposals();
+        solo.barrier(true);
+        solo.pass(Duration.ofSeconds(10));
+
+        assertThat(solo.status().isOlder()).isTrue();
+        assertThat(solo.status().deletionsHalted()).contains("resume --restore", "resume --rollback");
+        assertThat(solo.proposals()).isEqualTo(proposals);
+    }
+
+    @Test
+    void nothingIsProposedUntilAnAdministratorDecidesAlsoAfterARestart() throws Exception {
+        restoreWhileStopped();
+        solo.launch();
+        assertHalts();
+
+        solo.stopInOrder();
+        solo.launch();
+
+        assertHalts();
+    }
+
+    @Test
+    void folderThatIsRolledBackWhileTheNodeRunsHalts() throws Exception {
+        copy(home.resolve("backup"), solo.folder);
+
+        assertHalts();
+    }
+
+    @Test
+    void restoreBringsTheFolderUpToDateWithoutACommit() throws Exception {
+        restoreWhileStopped();
+        long logIndex = solo.logIndex();
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.files()).isEqualTo(CURRENT);
+        assertThat(solo.folder.resolve("deleted")).doesNotExist();
+        assertThat(solo.logIndex()).isEqualTo(logIndex);
+        Files.delete(solo.folder.resolve("created"));
+        solo.awaitSettled();
+        assertThat(solo.files()).doesNotContainKey("created");
+    }
+
+    @Test
+    void restoreKeepsLocalEdits() throws Exception {
+        restoreWhileStopped();
+        Files.writeString(solo.folder.resolve("kept"), "edited here");
+        Files.writeString(solo.folder.resolve("edited"), "edited on the old version");
+        Files.writeString(solo.folder.resolve("deleted/own"), "made here");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+
+        solo.awaitSettled();
+
+        assertThat(solo.files())
+                .containsAllEntriesOf(Map.of("kept", "edited here", "edited", "new", "deleted/own", "made here"))
+                .doesNotContainKey("deleted/file");
+        assertThat(solo.conflictCopies())
+                .map(Entry::content)
+                .containsExactly(SoloFolder.file("edited on the old version"));
+    }
+
+    @Test
+    void directoriesBelowOneThatWasMovedSinceDoNotReturn() throws Exception {
+        Files.createDirectories(solo.folder.resolve("tree/full"));
+        Files.createDirectories(solo.folder.resolve("tree/empty"));
+        Files.writeString(solo.folder.resolve("tree/full/file"), "new");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        solo.stopInOrder();
+        copy(solo.folder, home.resolve("backup"));
+        solo.start();
+        solo.peerMoves("tree", "moved/tree");
+        solo.peerDeletes("moved/tree/full/file");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        restoreWhileStopped();
+        long logIndex = solo.logIndex();
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.folder.resolve("tree")).doesNotExist();
+        assertThat(solo.folder.resolve("moved/tree/full")).isEmptyDirectory();
+        assertThat(solo.logIndex()).isEqualTo(logIndex);
+    }
+
+    /// The files in a moved directory have no lines in the journal, and a restore gives them new inodes.
+    @Test
+    void filesOfDirectoriesThatWereMovedSinceNeitherReturnNorRevertOthers() throws Exception {
+        for (String path :
+                List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
+            Files.createDirectories(solo.folder.resolve(path).getParent());
+            Files.writeString(solo.folder.resolve(path), "at " + path);
+        }
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        solo.stopInOrder();
+        copy(solo.folder, home.resolve("backup"));
+        solo.start();
+        solo.peerMoves("tree", "renamed");
+        solo.peerMoves("app", "previous");
+        solo.peerMoves("next", "app");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        Map<String, String> expected = new HashMap<>(solo.files());
+        for (String text : expected.values()) {
+            solo.contents().keepHistory(SoloFolder.file(text).digest(), Bytes.utf8(text));
+        }
+        restoreWhileStopped();
+        Files.writeString(solo.folder.resolve("tree/edited"), "edited here");
+        Files.writeString(solo.folder.resolve("app/style"), "edited on the old version");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        Entry copy = solo.conflictCopies().getFirst();
+        assertThat(copy.content()).isEqualTo(SoloFolder.file("edited on the old version"));
+        expected.putAll(Map.of("tree/edited", "edited here", "app/" + copy.name(), "edited on the old version"));
+        assertThat(solo.files()).isEqualTo(expected);
+        assertThat(solo.folder.resolve("tree/deep")).doesNotExist();
+        assertThat(solo.folder.resolve("next")).doesNotExist();
+    }
+
+    @Test
+    void ownFileSurvivesInANewDirectoryWithAnOutdatedOne() throws Exception {
+        restoreWhileStopped();
+        Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
+        Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.files()).containsEntry("renamed here/own", "made here").doesNotContainKey("deleted/file");
+    }
+
+    @Test
+    void rollbackGivesTheClusterTheOlderFiles() throws Exception {
+        restoreWhileStopped();
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().rollBack();
+        solo.awaitSettled();
+
+        assertThat(solo.files()).isEqualTo(OLD);
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("old"));
+    }
+
+    @Test
+    void olderFolderWithoutAnIndexBringsNothingBack() throws Exception {
+        restoreWhileStopped();
+        solo.records.clear(new byte[0]);
+
+        solo.start();
+
+        assertThat(solo.files()).isEqualTo(CURRENT);
+    }
+
+    @Test
+    void editWhileTheNodeIsStoppedIsNoReasonToHalt() throws Exception {
+        solo.stopInOrder();
+        Files.writeString(solo.folder.resolve("edited"), "old");
+
+        solo.start();
+
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("old"));
+    }
+}

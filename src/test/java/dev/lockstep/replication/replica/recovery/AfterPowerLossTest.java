@@ -1,0 +1,240 @@
+package dev.lockstep.replication.replica.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.Verified;
+import dev.lockstep.replication.replica.FaultyRoot;
+import dev.lockstep.replication.replica.SoloFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Power losses, including edits that were on disk but not committed yet.
+final class AfterPowerLossTest {
+    @TempDir
+    private Path home;
+
+    private SoloFolder solo;
+
+    @BeforeEach
+    void open() throws IOException {
+        solo = new SoloFolder(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    /// File systems date changes to a few milliseconds, so two files can have the same time.
+    @Test
+    void editIsKeptThoughAnotherFileChangedInTheSameTick() throws Exception {
+        Path edited = solo.folder.resolve("edited");
+        Path other = solo.folder.resolve("other");
+        Files.writeString(edited, "before");
+        Files.writeString(other, "a text that is somewhat longer");
+        solo.start();
+        solo.stop();
+        Files.writeString(edited, "nobody knows this");
+        Files.setLastModifiedTime(edited, Files.getLastModifiedTime(other));
+
+        solo.startAfterPowerLoss(0);
+        assertThat(edited).hasContent("before");
+        assertKept("edited", "nobody knows this");
+    }
+
+    private void assertKept(String path, String text) throws IOException {
+        solo.until(() -> !solo.undone(path).isEmpty());
+        assertThat(solo.undone(path)).containsExactly(SoloFolder.file(text));
+        assertThat(Verified.isWhole(solo.contents(), SoloFolder.file(text))).isTrue();
+    }
+
+    /// @param change is made while no proposal is committed, and is on the disk long before the power is lost
+    @ParameterizedTest
+    @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
+    void workThatWaitedForItsCommitIsNotUndone(String change) throws Exception {
+        Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
+        solo.start();
+        Files.writeString(file, "committed");
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+        var _ = solo.holdProposals();
+        for (int full = 0; full < 6; full++) {
+            Files.writeString(solo.folder.resolve("other" + full), "fills the window of proposals");
+            var _ = solo.replica().barrier(true);
+            solo.pass(Duration.ofMillis(100));
+        }
+        switch (change) {
+            case "edit", "append" -> Files.writeString(file, "edited");
+            case "shorten" -> Files.writeString(file, "commit");
+            case "earlier" -> Files.writeString(file, "earlier");
+            case "replace" ->
+                Files.move(Files.writeString(home.resolve("new"), "edited"), file, StandardCopyOption.ATOMIC_MOVE);
+            case "delete" -> Files.delete(file);
+            default -> Files.move(file, solo.folder.resolve("g"));
+        }
+        var _ = solo.replica().barrier(true);
+        solo.pass(Duration.ofSeconds(3));
+        solo.stop();
+        if (change.equals("append")) {
+            Files.writeString(file, ", and never read", StandardOpenOption.APPEND);
+        }
+        Map<String, String> saved = solo.files();
+        solo.holdProposals().complete(null);
+
+        solo.startAfterPowerLoss(solo.syncedIndex.get());
+
+        assertThat(solo.files()).isEqualTo(saved);
+        assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(saved.size());
+    }
+
+    /// Comparing a large file with its revisions takes minutes. A node that does not answer meanwhile is killed by
+    /// its service manager.
+    @Test
+    void nodeAnswersWhileItReadsRevisions() throws Exception {
+        FaultyRoot.Faults faults = new FaultyRoot.Faults();
+        solo.seen = root -> FaultyRoot.of(root, faults);
+        solo.start();
+        solo.peerCreates("file", "first");
+        solo.awaitSettled();
+        solo.peerEdits("file", "second");
+        solo.awaitSettled();
+        solo.stop();
+        Files.writeString(solo.folder.resolve("file"), "nobody knows this");
+
+        List<Boolean> readsInTurn = new ArrayList<>();
+        faults.atOpen(() -> {
+            // The scan opens the file, too.
+            if (StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().equals(AfterPowerLoss.class.getName())))) {
+                readsInTurn.add(solo.isInTurn());
+            }
+        });
+        solo.startAfterPowerLoss(0);
+        assertThat(readsInTurn).containsOnly(false);
+        assertThat(solo.files()).isEqualTo(Map.of("file", "second"));
+        assertKept("file", "nobody knows this");
+    }
+
+    /// A program that continues a file that is still short would make a conflict with itself.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void folderIsRepairedOnlyWhenItsFilesAreWholeAgainOrDoNotCome(boolean isComing) throws Exception {
+        String whole = "line\n".repeat(10_000);
+        Bytes bytes = Bytes.utf8(whole);
+        Path file = Files.writeString(solo.folder.resolve("log"), whole);
+        solo.start();
+        solo.contents().dropStaged(Digest.of(bytes));
+        solo.stop();
+        Files.writeString(file, "");
+
+        solo.launchAfterPowerLoss(0, TimeUnit.MILLISECONDS.toNanos(SoloFolder.nextMillisecond()));
+        solo.until(solo.replica()::isRecovered);
+        solo.pass(Duration.ofSeconds(isComing ? 1 : 55));
+        assertThat(file).isEmptyFile();
+        assertThat(solo.replica().isRepaired()).isFalse();
+
+        if (isComing) {
+            solo.contents().stage(Digest.of(bytes), bytes);
+        }
+        solo.until(solo.replica()::isRepaired);
+        assertThat(file).hasContent(isComing ? whole : "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
+    void directoriesWithoutRecordsFollowTheirEntries(boolean isMoved, boolean isDeleted, String deepest)
+            throws Exception {
+        solo.start();
+        List<String> paths = List.of("a", "a/b", "a/b/c");
+        paths.forEach(solo::peerMakesDirectory);
+        solo.awaitSettled();
+        solo.stop();
+        for (String path : paths.reversed()) {
+            solo.index.remove(Objects.requireNonNull(solo.recorded(path)).inode());
+        }
+        if (isMoved) {
+            solo.peerMoves("a", "z");
+        }
+        for (String below : isDeleted ? List.of("/b/c", "/b", "") : List.<String>of()) {
+            solo.peerDeletes((isMoved ? "z" : "a") + below);
+        }
+        int proposals = solo.proposals();
+
+        solo.startAfterPowerLoss(0);
+
+        assertThat(solo.proposals()).isEqualTo(proposals);
+        assertThat(solo.folder.resolve(deepest)).isDirectory();
+        try (var all = Files.walk(solo.folder)) {
+            assertThat(all.filter(Files::isDirectory)).hasSize(isDeleted ? 1 : 4);
+        }
+    }
+
+    @Test
+    void fileThatIsSavedByRenamingBetweenBootAndStartIsAnEdit(@TempDir Path other) throws Exception {
+        SoloFolder node = new SoloFolder(other);
+        Path file = Files.writeString(node.folder.resolve("f"), "before");
+        node.start();
+        node.stop();
+        Files.move(Files.writeString(node.folder.resolve("f.tmp"), "after"), file, StandardCopyOption.ATOMIC_MOVE);
+
+        node.startAfterPowerLoss(0, Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS) - 1);
+
+        assertThat(node.files()).isEqualTo(Map.of("f", "after"));
+        node.close();
+    }
+
+    @Test
+    void lostCopyOfAFileThatWasAppendedToIsMadeAgain(@TempDir Path other) throws Exception {
+        SoloFolder node = new SoloFolder(other);
+        node.start();
+        // Too large for the log, which would bring it back.
+        String first = "line\n".repeat(10_000);
+        Path file = Files.writeString(node.folder.resolve("log"), first);
+        node.awaitSettled();
+        Files.writeString(file, "more", StandardOpenOption.APPEND);
+        node.awaitSettled();
+        node.stop();
+        Files.delete(node.state.resolve("history/" + SoloFolder.file(first).digest()));
+
+        node.startAfterPowerLoss(0);
+
+        assertThat(Verified.isWhole(node.contents(), SoloFolder.file(first))).isTrue();
+        node.close();
+    }
+
+    @Test
+    void generatedFileThatWasDeletedMeanwhileDoesNotComeBack(@TempDir Path other) throws Exception {
+        SoloFolder node = new SoloFolder(other);
+        node.start();
+        node.peerCreates("Thumbs.db", "pictures");
+        node.awaitSettled();
+        node.stop();
+        node.peerDeletes("Thumbs.db");
+        Files.writeString(node.folder.resolve("Thumbs.db"), "pict");
+
+        node.startAfterPowerLoss(0);
+
+        assertThat(node.files()).isEmpty();
+        node.close();
+    }
+}

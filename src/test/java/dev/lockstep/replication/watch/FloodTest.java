@@ -1,0 +1,51 @@
+package dev.lockstep.replication.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.watch.Hint.Cause;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class FloodTest {
+    private static final long MILLISECOND = 1_000_000;
+
+    private final Flood flood = new Flood();
+    private long nowNanos;
+
+    @Test
+    void savesAtAHumanPaceNeverWait() {
+        assertThat(pauseAfter(1000, Cause.CLOSED, 3 * MILLISECOND)).isZero();
+    }
+
+    @Test
+    void savesWithoutAGapAreBatched() {
+        assertThat(pauseAfter(Flood.EVENTS - 1, Cause.CLOSED, MILLISECOND / 10)).isZero();
+        assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(Flood.PAUSE_NANOS);
+    }
+
+    @Test
+    void deletionsOnASlowDiskAreBatchedUntilAFileIsSaved() {
+        assertThat(pauseAfter(Flood.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND)).isZero();
+        assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isEqualTo(Flood.DELETING_PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, 3 * MILLISECOND)).isZero();
+        assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isZero();
+    }
+
+    @Test
+    void aGapEndsAFloodOfDeletions() {
+        long _ = pauseAfter(Flood.EVENTS, Cause.DELETED, MILLISECOND);
+        assertThat(pauseAfter(1, Cause.DELETED, Flood.DELETING_PAUSE_NANOS)).isZero();
+    }
+
+    private long pauseAfter(int reads, Cause cause, long gapNanos) {
+        long pauseNanos = 0;
+        for (int i = 0; i < reads; i++) {
+            nowNanos += gapNanos;
+            pauseNanos = flood.pauseNanos(1, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
+            nowNanos += pauseNanos;
+            flood.resumed(nowNanos);
+        }
+        return pauseNanos;
+    }
+}
