@@ -4,31 +4,34 @@ info:
   version: '1'
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    The HTTP API of a node. [api.md](api.md) explains access, conventions and limits.
+    The HTTP API of a Lockstep node. [api.md](api.md) explains access control, conventions and limits, and
+    [glossary.md](glossary.md) explains the terms.
 
-    The slashes of a `{path}` must not be encoded, although most generated clients encode them by default.
-    If the path is empty, the slash before it may be left out.
+    Do not percent-encode the slashes in a `{path}`, although most generated clients do so by default.
+    If the path is empty, you may omit the slash before it.
+
+    A *guest* is a local user who is not an administrator. This document uses the following extensions:
 
     | extension | meaning |
     |---|---|
-    | `x-role` | the lowest role that may use the operation: `anybody`, `read`, `write` or `admin` |
-    | `x-guests` | whether a local user who is no administrator may: `allowed`, `refused`, or `as-on-disk` for the path |
-    | `x-needs` | `folder`: a witness answers 409. `writer`: so does a reader that takes no changes |
-    | `x-hidden-from-guests` | a guest gets this field empty, null, or as `only administrators see this` |
+    | `x-role` | The lowest role that may use the operation: `anybody`, `read`, `write` or `admin`. |
+    | `x-guests` | Whether a guest may use the operation: `allowed`, `refused`, or `as-on-disk` if the file permissions of the path decide. |
+    | `x-needs` | With `folder`, a witness returns 409. With `writer`, both a witness and a read-only reader return 409. |
+    | `x-hidden-from-guests` | For a guest, this field is empty, null, or the text `only administrators see this`. |
 servers:
   - url: http://127.0.0.1:9001
-    description: On the same machine, where the kernel says which user calls
+    description: For clients on the same machine. The kernel tells the node which local user is calling
   - url: https://{server}:9443
-    description: From other machines, if `https` is set, with a credential
+    description: 'For clients on other machines. Requires the setting `https` and a credential'
     variables: {server: {default: server1}}
 security: [{}, {credential: []}]
 tags:
   - {name: Files, description: 'Reading, writing and finding files'}
   - {name: History, description: 'Old revisions, rewinds and conflicts'}
-  - {name: Changes, description: What has changed}
-  - {name: Barriers, description: Waiting for changes}
+  - {name: Changes, description: Listing and following changes}
+  - {name: Barriers, description: Waiting until changes are replicated}
   - {name: State, description: Monitoring}
-  - {name: Members, description: Servers and their leader}
+  - {name: Members, description: Managing the members of the cluster and the Raft leader}
   - {name: Maintenance, description: Checks and settings}
   - {name: Access, description: Credentials and sessions}
 
@@ -45,48 +48,49 @@ paths:
         - $ref: '#/components/parameters/revision'
         - $ref: '#/components/parameters/at'
         - $ref: '#/components/parameters/consistency'
-        - {name: show, in: query, schema: {type: boolean}, description: 'If present, a browser displays pictures, PDF, sound and video instead of saving them'}
-        - {name: Range, in: header, schema: {type: string}, description: One range of bytes. The rest of the file is not read}
-        - {name: If-Range, in: header, schema: {type: string}, description: 'The range only of this revision, else the whole file'}
-        - {name: If-None-Match, in: header, schema: {type: string}, description: Revisions that the client has}
+        - {name: show, in: query, schema: {type: boolean}, description: 'If this parameter is present, browsers display pictures, PDF, audio and video instead of downloading them'}
+        - {name: Range, in: header, schema: {type: string}, description: A single byte range to return. The node does not read the rest of the file}
+        - {name: If-Range, in: header, schema: {type: string}, description: 'Returns the requested range only if the file still has this revision, and the whole file otherwise'}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: 'The revisions that the client has cached. If the file has one of them, the response is 304'}
         - $ref: '#/components/parameters/If-Match'
       responses:
         '200':
-          description: The bytes
+          description: 'The content of the file, or the target of the symlink'
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
             Lockstep-Kind: {$ref: '#/components/headers/Lockstep-Kind'}
           content: {application/octet-stream: {}}
         '206':
-          description: The range
+          description: The requested byte range
           content: {application/octet-stream: {}}
-        '304': {description: The client has this revision}
-        '404': {$ref: '#/components/responses/Error', description: The path or the revision is unknown}
-        '409': {$ref: '#/components/responses/Error', description: 'The path is a directory, or is being changed'}
-        '410': {$ref: '#/components/responses/Error', description: 'No node has the bytes any more, or the moment is too long ago'}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
+        '304': {description: The client already has this revision}
+        '404': {$ref: '#/components/responses/Error', description: The path or the revision does not exist}
+        '409': {$ref: '#/components/responses/Error', description: 'The path is a directory, or the file is currently being changed'}
+        '410': {$ref: '#/components/responses/Error', description: 'No node has the content any more, or the history does not reach back to that point in time'}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
         '416': {$ref: '#/components/responses/Error', description: The range is outside the file}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
     put:
       operationId: writeFile
       tags: [Files]
       summary: Write a file
       description: >-
-        Creates missing directories. New entries inherit the group and the default ACL of their directory, as on the
-        disk. The log decides the conditions: of several clients that ask at once, on whichever nodes, one succeeds
-        and the others get 412. A body that breaks off changes nothing.
+        Missing parent directories are created. New files and directories inherit the group and the default ACL of their
+        parent directory, as they would in the file system. `If-Match` and `If-None-Match` are evaluated atomically for
+        the whole cluster. If several clients send the same conditional write at the same time, even to different nodes,
+        one succeeds and the others get 412. An incomplete request body changes nothing.
       x-role: write
       x-guests: as-on-disk
       x-needs: writer
       parameters:
         - $ref: '#/components/parameters/path'
         - $ref: '#/components/parameters/If-Match'
-        - {name: If-None-Match, in: header, schema: {type: string}, description: '`*` writes only if nothing is at the path'}
-        - {name: Lockstep-Upload, in: header, schema: {type: string, pattern: '^[A-Za-z0-9-]{16,64}$'}, description: 'An id of your choice, such as a UUID, by which a broken upload can be continued'}
-        - {name: Lockstep-Offset, in: header, schema: {type: integer}, description: The number of bytes that the node has received of this upload}
-        - {name: Content-Range, in: header, schema: {type: string}, description: 'The same as `bytes FIRST-LAST/SIZE`, up to the end of the file'}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: 'With `*`, the file is written only if the path does not exist'}
+        - {name: Lockstep-Upload, in: header, schema: {type: string, pattern: '^[A-Za-z0-9-]{16,64}$'}, description: 'An ID of your choice, such as a UUID, which lets you resume the upload after an interruption'}
+        - {name: Lockstep-Offset, in: header, schema: {type: integer}, description: 'The offset at which a resumed upload continues, which is the number of bytes that the node has already received'}
+        - {name: Content-Range, in: header, schema: {type: string}, description: 'An alternative to `Lockstep-Offset`, in the form `bytes FIRST-LAST/SIZE`. The range must extend to the end of the file'}
       requestBody:
         content: {application/octet-stream: {}}
       responses:
@@ -96,14 +100,14 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Written'}}}
         '201':
-          description: The file is new
+          description: The file was created
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Written'}}}
-        '409': {$ref: '#/components/responses/Error', description: 'Something is in the way, such as a directory, a file above the path, or a reserved or ignored name'}
-        '412': {$ref: '#/components/responses/Error', description: A condition does not hold}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
-        '507': {$ref: '#/components/responses/Error', description: The disk of this node has no room}
+        '409': {$ref: '#/components/responses/Error', description: 'The path cannot be used. For example, it is a directory, one of its parents is a file, or the name is reserved or ignored'}
+        '412': {$ref: '#/components/responses/Error', description: 'The condition in `If-Match` or `If-None-Match` is not met'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
+        '507': {$ref: '#/components/responses/Error', description: The disk of this node does not have enough free space}
         default: {$ref: '#/components/responses/Error'}
     delete:
       operationId: deleteFile
@@ -117,40 +121,40 @@ paths:
         - $ref: '#/components/parameters/If-Match'
       responses:
         '204': {description: Deleted}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
         '409': {$ref: '#/components/responses/Error', description: The path is a directory}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/uploads/{id}:
     get:
       operationId: readUpload
       tags: [Files]
-      summary: Ask how much of a broken upload has arrived
+      summary: Get the number of bytes received for an interrupted upload
       description: >-
-        Ask the same node, as the same user. It keeps up to 64 broken uploads for ten minutes, and none over a
-        restart.
+        Send this request to the node that received the upload, and as the same user. A node keeps up to 64 interrupted
+        uploads for ten minutes, and discards them when it restarts.
       x-role: read
       x-guests: allowed
       parameters:
         - $ref: '#/components/parameters/upload'
       responses:
         '200':
-          description: The offset at which to continue
+          description: The offset at which to resume the upload
           content: {application/json: {schema: {$ref: '#/components/schemas/Upload'}}}
         default: {$ref: '#/components/responses/Error'}
     delete:
       operationId: cancelUpload
       tags: [Files]
-      summary: Give up a broken upload
+      summary: Cancel an interrupted upload
       x-role: write
       x-guests: allowed
       x-needs: writer
       parameters:
         - $ref: '#/components/parameters/upload'
       responses:
-        '204': {description: The node has forgotten it}
+        '204': {description: The node has discarded the upload}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/list/{path}:
@@ -162,20 +166,20 @@ paths:
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: At most so many}
-        - {name: after, in: query, schema: {type: string}, description: Continues after this name}
-        - {name: deleted, in: query, schema: {type: boolean}, description: 'Also lists the deleted paths below it. Not together with `at`'}
+        - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: The maximum number of results}
+        - {name: after, in: query, schema: {type: string}, description: For pagination. Lists only the entries after this name}
+        - {name: deleted, in: query, schema: {type: boolean}, description: 'Also lists the deleted paths below the directory. Cannot be combined with `at`'}
         - $ref: '#/components/parameters/at'
         - $ref: '#/components/parameters/consistency'
       responses:
         '200':
-          description: 'Its entries, or the one file at the path'
+          description: 'The entries of the directory. If the path is a file, the list contains only that file'
           headers:
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Listing'}}}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
-        '410': {$ref: '#/components/responses/Error', description: The moment is too long ago}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
+        '410': {$ref: '#/components/responses/Error', description: The history does not reach back to that point in time}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/archive/{path}:
@@ -187,18 +191,18 @@ paths:
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: name, in: query, schema: {type: array, items: {type: string}}, description: Only these entries}
-        - {name: except, in: query, schema: {type: array, items: {type: string}}, description: All but these entries}
-        - {name: check, in: query, schema: {type: boolean}, description: 'If present, only asks whether the archive can be made'}
+        - {name: name, in: query, schema: {type: array, items: {type: string}}, description: Includes only the entries with these names}
+        - {name: except, in: query, schema: {type: array, items: {type: string}}, description: Includes all entries except those with these names}
+        - {name: check, in: query, schema: {type: boolean}, description: 'If this parameter is present, the node only checks whether the archive can be created'}
         - $ref: '#/components/parameters/consistency'
       responses:
         '200':
-          description: The directory at one moment
+          description: A ZIP archive with a consistent snapshot of the directory
           headers:
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
           content: {application/zip: {}}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/directories/{path}:
@@ -213,8 +217,8 @@ paths:
         - $ref: '#/components/parameters/path'
       responses:
         '204': {description: Created}
-        '409': {$ref: '#/components/responses/Error', description: 'Something is in the way, such as a directory, a file above the path, or a reserved or ignored name'}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '409': {$ref: '#/components/responses/Error', description: 'The path cannot be used. For example, it already exists, one of its parents is a file, or the name is reserved or ignored'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
     delete:
       operationId: deleteDirectory
@@ -225,24 +229,26 @@ paths:
       x-needs: writer
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: until, in: query, schema: {type: string}, description: Files that were changed after this log index or time stay. By default now}
+        - {name: until, in: query, schema: {type: string}, description: Files that were changed after this log index or time are not deleted. The default is the current time}
         - $ref: '#/components/parameters/If-Match'
       responses:
         '202':
-          description: 'Not done after 5 seconds. Send the request again with this `until`'
+          description: >-
+            The deletion did not finish within 5 seconds. Send the request again with the `until` value from this
+            response
           content: {application/json: {schema: {$ref: '#/components/schemas/Unfinished'}}}
         '204': {description: Deleted}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/move/{path}:
     post:
       operationId: move
       tags: [Files]
-      summary: Move a file or directory to a free path
-      description: A place or a mounted disk cannot be moved.
+      summary: Move a file or directory to a path that does not exist yet
+      description: 'The mount point of a disk, or a directory added with `lockstep place`, cannot be moved.'
       x-role: write
       x-guests: refused
       x-needs: writer
@@ -254,17 +260,17 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Destination'}}}
       responses:
         '204': {description: Moved}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
-        '409': {$ref: '#/components/responses/Error', description: 'The destination is taken, or something else is in the way'}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
+        '409': {$ref: '#/components/responses/Error', description: 'The destination already exists, or cannot be used for another reason'}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/copy/{path}:
     post:
       operationId: copy
       tags: [Files]
-      summary: Copy a file or symlink to a free path
+      summary: Copy a file or symlink to a path that does not exist yet
       x-role: write
       x-guests: refused
       x-needs: writer
@@ -276,26 +282,28 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Destination'}}}
       responses:
         '204': {description: Copied}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
-        '409': {$ref: '#/components/responses/Error', description: 'The destination is taken, or something else is in the way'}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
+        '409': {$ref: '#/components/responses/Error', description: 'The destination already exists, or cannot be used for another reason'}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/search:
     get:
       operationId: search
       tags: [Files]
-      summary: 'Find entries by parts of their paths, deleted ones too'
-      description: 'The path must contain each word, and the name at least one. Case and accents do not matter.'
+      summary: 'Find files and directories, including deleted ones, by parts of their paths'
+      description: >-
+        A path matches if it contains all the search words and its last component contains at least one of them. The
+        search ignores case and accents.
       x-role: read
       x-guests: as-on-disk
       parameters:
-        - {name: q, in: query, required: true, schema: {type: string}, description: The words}
-        - {name: limit, in: query, schema: {type: integer, default: 50, minimum: 1, maximum: 1000}, description: At most so many}
+        - {name: q, in: query, required: true, schema: {type: string}, description: The search words}
+        - {name: limit, in: query, schema: {type: integer, default: 50, minimum: 1, maximum: 1000}, description: The maximum number of results}
       responses:
         '200':
-          description: The best matches first
+          description: 'The results, with the best match first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Search'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -303,15 +311,15 @@ paths:
     get:
       operationId: ignored
       tags: [Files]
-      summary: Ask whether a path is ignored or generated
+      summary: Check whether a path is ignored or is treated as a generated file
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: type, in: query, schema: {type: string}, description: '`directory` judges a path at which nothing is yet as a directory'}
+        - {name: type, in: query, schema: {type: string}, description: 'With the value `directory`, a path that does not exist yet is treated as a directory'}
       responses:
         '200':
-          description: The rule that decides
+          description: The rule that applies to the path
           content: {application/json: {schema: {$ref: '#/components/schemas/Ruling'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -319,8 +327,8 @@ paths:
     post:
       operationId: forget
       tags: [Files]
-      summary: Stop replicating a path that is ignored now
-      description: The files stay on every node.
+      summary: Stop replicating a path that matches an ignore rule
+      description: Every node keeps its copy of the files.
       x-role: admin
       x-guests: refused
       x-needs: writer
@@ -331,9 +339,9 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Timeout'}}}
       responses:
         '200':
-          description: '`command` says how many entries were forgotten'
+          description: 'The field `command` reports how many entries are no longer replicated'
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: 'No rule ignores the path, or the order has failed'}
+        '409': {$ref: '#/components/responses/Error', description: 'No ignore rule matches the path, or the operation failed'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/history/{path}:
@@ -345,24 +353,26 @@ paths:
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 1000}, description: At most so many}
+        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 1000}, description: The maximum number of results}
         - $ref: '#/components/parameters/consistency'
       responses:
         '200':
-          description: The newest first
+          description: 'The revisions, newest first'
           headers:
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
           content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is known of the path}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist and has no history}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/restore/{path}:
     post:
       operationId: restore
       tags: [History]
-      summary: Bring a revision back as a new one
-      description: 'By default the last whole revision before the current one, or before the deletion.'
+      summary: Restore an old revision as a new revision
+      description: >-
+        By default, this restores the last complete revision before the current one. For a deleted file, it restores the
+        last complete revision before the deletion.
       x-role: write
       x-guests: as-on-disk
       x-needs: writer
@@ -379,26 +389,26 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Restored'}}}
-        '404': {$ref: '#/components/responses/Error', description: The path or the revision is unknown}
-        '409': {$ref: '#/components/responses/Error', description: 'Something is in the way; or an edit of the same moment was first, and the text names the conflict copy'}
-        '410': {$ref: '#/components/responses/Error', description: No node has the bytes any more}
-        '412': {$ref: '#/components/responses/Error', description: The path has another revision}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '404': {$ref: '#/components/responses/Error', description: The path or the revision does not exist}
+        '409': {$ref: '#/components/responses/Error', description: 'The path is blocked by another entry, or a concurrent edit was committed first. After a concurrent edit, the error message names the conflict copy'}
+        '410': {$ref: '#/components/responses/Error', description: No node has the content of the revision any more}
+        '412': {$ref: '#/components/responses/Error', description: 'The current revision does not match `If-Match`'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/deleted/{path}:
     get:
       operationId: deleted
       tags: [History]
-      summary: List the deletions that the history has
+      summary: List the deletions that are recorded in the history
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: limit, in: query, schema: {type: integer, default: 50, minimum: 1, maximum: 1000}, description: At most so many}
+        - {name: limit, in: query, schema: {type: integer, default: 50, minimum: 1, maximum: 1000}, description: The maximum number of results}
       responses:
         '200':
-          description: The newest first
+          description: 'The deletions, newest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Deletions'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -406,10 +416,10 @@ paths:
     post:
       operationId: rewind
       tags: [History]
-      summary: Return a directory or the whole folder to an earlier moment
+      summary: Revert a directory or the whole folder to an earlier point in time
       description: >-
-        Answers with the plan, and changes nothing, unless `plan` is false. A rewind whose last line has no `undo` was
-        interrupted, and the same request continues it.
+        By default, this returns a plan and changes nothing. Set `plan` to false to perform the rewind. If the last line
+        of the response has no `undo` field, the rewind was interrupted. Send the same request again to continue it.
       x-role: write
       x-guests: refused
       x-needs: writer
@@ -420,15 +430,15 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}
       responses:
         '200':
-          description: The plan; or a line of progress at least every five seconds
+          description: 'The plan. If `plan` is false, a stream with a progress line at least every five seconds'
           content:
             application/json: {schema: {$ref: '#/components/schemas/RewindPlan'}}
             application/x-ndjson: {schema: {$ref: '#/components/schemas/RewindProgress'}}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is known of the path}
-        '409': {$ref: '#/components/responses/Error', description: This node is making another rewind}
-        '410': {$ref: '#/components/responses/Error', description: The moment is too long ago}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
-        '507': {$ref: '#/components/responses/Error', description: A server has no room}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist and has no history}
+        '409': {$ref: '#/components/responses/Error', description: Another rewind is in progress on this node}
+        '410': {$ref: '#/components/responses/Error', description: The history does not reach back to that point in time}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
+        '507': {$ref: '#/components/responses/Error', description: A server does not have enough free space for the restored files}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/usage/{path}:
@@ -440,14 +450,14 @@ paths:
       x-guests: refused
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: At most so many}
+        - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: The maximum number of results}
         - $ref: '#/components/parameters/consistency'
       responses:
         '200':
-          description: The largest entries first
+          description: 'The disk usage of each entry, largest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Usage'}}}
-        '404': {$ref: '#/components/responses/Error', description: No file is known to have been at the path}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '404': {$ref: '#/components/responses/Error', description: The history has no record of a file at the path}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/erase/{path}:
@@ -456,8 +466,9 @@ paths:
       tags: [History]
       summary: Remove old versions permanently from all members
       description: >-
-        Answers with the plan, and changes nothing, unless `plan` is false. Then it answers once the order is committed.
-        The erasure is complete when `history.erasing` in the status is empty.
+        By default, this returns a plan and changes nothing. If `plan` is false, the node starts the erasure and
+        responds as soon as the request is committed. The erasure is complete when `history.erasing` in `/v1/status` is
+        empty.
       x-role: admin
       x-guests: refused
       x-needs: writer
@@ -468,11 +479,11 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Erase'}}}
       responses:
         '200':
-          description: 'The plan; or only `index`'
+          description: 'The plan. If `plan` is false, the response has only the field `index`'
           content: {application/json: {schema: {$ref: '#/components/schemas/Erasure'}}}
-        '404': {$ref: '#/components/responses/Error', description: No file is known to have been at the path}
-        '409': {$ref: '#/components/responses/Error', description: 'A member runs a version that cannot erase, or another erasure is running'}
-        '503': {$ref: '#/components/responses/Error', description: No majority answers}
+        '404': {$ref: '#/components/responses/Error', description: The history has no record of a file at the path}
+        '409': {$ref: '#/components/responses/Error', description: 'A member runs a version of Lockstep that does not support erasing, or another erasure is in progress'}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/conflicts:
@@ -483,10 +494,10 @@ paths:
       x-role: read
       x-guests: allowed
       parameters:
-        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 20000}, description: At most so many}
+        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 20000}, description: The maximum number of results}
       responses:
         '200':
-          description: The oldest first
+          description: 'The conflict copies, oldest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Conflicts'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -494,7 +505,7 @@ paths:
     post:
       operationId: settle
       tags: [History]
-      summary: 'Keep the file, its conflict copy, or both'
+      summary: 'Resolve a conflict by keeping the file, its conflict copy, or both'
       x-role: write
       x-guests: refused
       x-needs: writer
@@ -503,57 +514,58 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Settlement'}}}
       responses:
         '200':
-          description: 'The path of the file that is kept; with `both`, the new path of the copy'
+          description: 'The path of the file that was kept. With `both`, the new path of the conflict copy'
           content: {application/json: {schema: {$ref: '#/components/schemas/Settled'}}}
-        '412': {$ref: '#/components/responses/Error', description: The file or the copy has changed}
-        '503': {$ref: '#/components/responses/Error', description: 'No majority answers, or not in time. The text says whether the change may still take effect'}
+        '412': {$ref: '#/components/responses/Error', description: The file or the conflict copy no longer has the given revision}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/changes/{path}:
     get:
       operationId: changes
       tags: [Changes]
-      summary: 'Follow the changes, by long polling'
+      summary: Follow changes by long polling
       description: >-
-        Without `since` and `last`, the answer has only `index` and `first`. Ask next with the `index` of the answer
-        as `since`.
+        If you send neither `since` nor `last`, the response has only the fields `index` and `first`. In the next
+        request, pass the `index` of the response as `since`.
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: since, in: query, schema: {type: string}, description: Changes after this log index or RFC 3339 time}
+        - {name: since, in: query, schema: {type: string}, description: Returns the changes after this log index or RFC 3339 time}
         - $ref: '#/components/parameters/wait'
-        - {name: agreed, in: query, schema: {type: boolean}, description: Does not wait until the changes are in the folder of this node}
-        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 10000}, description: Changes that are examined for one answer}
-        - {name: last, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'So many of the newest changes, instead of `since`'}
+        - {name: agreed, in: query, schema: {type: boolean}, description: 'Returns changes as soon as they are committed, without waiting until this node has written them to its folder'}
+        - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 10000}, description: The maximum number of changes that the node examines for one response}
+        - {name: last, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Returns this many of the newest changes. Use it instead of `since`'}
         - $ref: '#/components/parameters/only'
       responses:
         '200':
-          description: The oldest first
+          description: 'The changes, oldest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Changes'}}}
         '410':
           description: >-
-            These changes are not known any more. Get `/v1/entries`, and continue from its `Lockstep-Index`
+            The journal no longer has the requested changes. Request `/v1/entries`, and continue from the
+            `Lockstep-Index` of that response
           content: {application/json: {schema: {$ref: '#/components/schemas/UnknownChanges'}}}
-        '503': {$ref: '#/components/responses/Error', description: 'This node has not got so far, and no majority answers'}
+        '503': {$ref: '#/components/responses/Error', description: 'This node has not reached that log index, and the cluster has no quorum'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/entries/{path}:
     get:
       operationId: entries
       tags: [Changes]
-      summary: List the whole tree at one log index
+      summary: List the whole directory tree at a single log index
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
       responses:
         '200':
-          description: One entry on each line; a directory comes before its entries
+          description: One entry per line. Each directory is listed before its contents
           headers:
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
           content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Entry'}}}
-        '404': {$ref: '#/components/responses/Error', description: Nothing is at the path}
+        '404': {$ref: '#/components/responses/Error', description: The path does not exist}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/journal/{path}:
@@ -565,16 +577,16 @@ paths:
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: limit, in: query, schema: {type: integer, default: 100, minimum: 1, maximum: 10000}, description: At most so many}
-        - {name: before, in: query, schema: {type: string}, description: A log index or time. The index of the last line continues}
-        - {name: since, in: query, schema: {type: string}, description: A log index or time}
+        - {name: limit, in: query, schema: {type: integer, default: 100, minimum: 1, maximum: 10000}, description: The maximum number of results}
+        - {name: before, in: query, schema: {type: string}, description: 'Returns the changes before this log index or time. To get the next page, pass the index of the last change in the response'}
+        - {name: since, in: query, schema: {type: string}, description: Returns the changes after this log index or time}
         - $ref: '#/components/parameters/node'
         - $ref: '#/components/parameters/who'
         - $ref: '#/components/parameters/what'
         - $ref: '#/components/parameters/only'
       responses:
         '200':
-          description: The newest first
+          description: 'The changes, newest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Changes'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -582,21 +594,21 @@ paths:
     get:
       operationId: timeline
       tags: [Changes]
-      summary: Count the changes in equal parts of a time
+      summary: Get a histogram of the changes in a time range
       x-role: read
       x-guests: refused
       parameters:
         - $ref: '#/components/parameters/path'
-        - {name: from, in: query, schema: {type: string, format: date-time}, description: 'By default a day before `to`'}
-        - {name: to, in: query, schema: {type: string, format: date-time}, description: By default now}
-        - {name: buckets, in: query, schema: {type: integer, default: 60, minimum: 1, maximum: 1000}, description: The number of parts}
+        - {name: from, in: query, schema: {type: string, format: date-time}, description: 'The start of the time range. The default is one day before `to`'}
+        - {name: to, in: query, schema: {type: string, format: date-time}, description: The end of the time range. The default is the current time}
+        - {name: buckets, in: query, schema: {type: integer, default: 60, minimum: 1, maximum: 1000}, description: The number of equal intervals into which the time range is divided}
         - $ref: '#/components/parameters/node'
         - $ref: '#/components/parameters/who'
         - $ref: '#/components/parameters/what'
         - $ref: '#/components/parameters/only'
       responses:
         '200':
-          description: 'The counts, and the largest deletions'
+          description: 'The number of changes in each interval, and the largest deletions'
           content: {application/json: {schema: {$ref: '#/components/schemas/Timeline'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -604,27 +616,28 @@ paths:
     get:
       operationId: events
       tags: [Changes]
-      summary: 'Follow the cluster, by server-sent events'
+      summary: Follow the state of the cluster with server-sent events
       description: >-
-        The events `cluster`, `commits` and `pulse` have one of these schemas as their data, and a log index as their
-        id. A new client first gets `cluster`. At most four messages come in a second, and a client that is 64 behind
-        is disconnected. For every change once, use `/v1/changes`.
+        The stream has the events `cluster`, `commits` and `pulse`, whose data follows the schemas `Cluster`,
+        `CommitsEvent` and `PulseEvent`. The ID of each event is a log index. A new client first receives a `cluster`
+        event. The node sends at most four messages per second, and disconnects a client that falls 64 messages behind.
+        To receive every change exactly once, use `/v1/changes` instead.
       x-role: read
       x-guests: allowed
       parameters:
-        - {name: Last-Event-ID, in: header, schema: {type: integer}, description: 'Resumes after this event, if the node remembers it. It does for a minute after its last client has gone'}
+        - {name: Last-Event-ID, in: header, schema: {type: integer}, description: 'Resumes the stream after this event, if the node still has it. The node keeps events for one minute after its last client has disconnected'}
       responses:
         '200':
-          description: A stream without an end
+          description: An endless stream of events
           content: {text/event-stream: {schema: {anyOf: [{$ref: '#/components/schemas/Cluster'}, {$ref: '#/components/schemas/CommitsEvent'}, {$ref: '#/components/schemas/PulseEvent'}]}}}
-        '503': {$ref: '#/components/responses/Error', description: There are too many listeners}
+        '503': {$ref: '#/components/responses/Error', description: Too many clients are connected to the event stream}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/sync:
     post:
       operationId: sync
       tags: [Barriers]
-      summary: Wait until everything saved in this folder is committed
+      summary: Wait until all changes saved in the folder of this node are committed
       x-role: write
       x-guests: allowed
       x-needs: folder
@@ -633,10 +646,10 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Sync'}}}
       responses:
         '200':
-          description: 'Committed, and placed if that was asked for'
+          description: 'The changes are committed. With `up` or `all`, they have also been written on the other servers'
           content: {application/json: {schema: {$ref: '#/components/schemas/Synced'}}}
         '504':
-          description: 'The time is over; `unsettled` says what is left'
+          description: 'The request timed out. `unsettled` lists what is still pending'
           content: {application/json: {schema: {$ref: '#/components/schemas/Synced'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -644,9 +657,10 @@ paths:
     post:
       operationId: gather
       tags: [Barriers]
-      summary: Wait until this folder has what the other servers have saved at a path
+      summary: Wait until this node has received the changes that other servers have saved at a path
       description: >-
-        As `lockstep sync --from-all`. The timeout begins once the servers have answered, or after 5 seconds.
+        This is the equivalent of `lockstep sync --from-all`. The timeout starts when all servers have responded, or
+        after 5 seconds at the latest.
       x-role: write
       x-guests: allowed
       x-needs: folder
@@ -657,10 +671,10 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Gather'}}}
       responses:
         '200':
-          description: This folder has the files of all servers that answer
+          description: The folder of this node has the changes of all reachable servers
           content: {application/json: {schema: {$ref: '#/components/schemas/Gathered'}}}
         '504':
-          description: 'The time is over; `unsettled` says what is left'
+          description: 'The request timed out. `unsettled` lists what is still pending'
           content: {application/json: {schema: {$ref: '#/components/schemas/Gathered'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -668,23 +682,24 @@ paths:
     get:
       operationId: placed
       tags: [Barriers]
-      summary: Wait until this folder has everything up to a log index
+      summary: Wait until this node has written all changes up to a log index to its folder
       description: >-
-        Files that this node cannot write are counted and not waited for, unless `strict` is set. If `path` names only
-        files, such a file gives 504 at once.
+        Unless `strict` is set, the request does not wait for files that this node cannot write, and only counts them in
+        `Lockstep-Unplaced`. If `path` names only files and one of them cannot be written, the response is an immediate
+        504.
       x-role: read
       x-guests: allowed
       parameters:
-        - {name: index, in: path, required: true, schema: {type: integer}, description: 'As `/v1/sync` answers it'}
+        - {name: index, in: path, required: true, schema: {type: integer}, description: 'A log index, as returned by `/v1/sync`'}
         - $ref: '#/components/parameters/wait'
-        - {name: path, in: query, schema: {type: array, items: {type: string}, maxItems: 100}, description: 'Waits only for these files. With `strict`, also for directories'}
-        - {name: strict, in: query, schema: {type: boolean}, description: 'Also waits for files that cannot be written, and fails when the time is over'}
+        - {name: path, in: query, schema: {type: array, items: {type: string}, maxItems: 100}, description: 'Waits only for these files. With `strict`, the paths may also be directories'}
+        - {name: strict, in: query, schema: {type: boolean}, description: 'Also waits for files that cannot be written, and fails if they are still not written at the timeout'}
       responses:
         '204':
-          description: Placed
+          description: The changes have been written to the folder
           headers:
             Lockstep-Unplaced: {$ref: '#/components/headers/Lockstep-Unplaced'}
-        '504': {$ref: '#/components/responses/Error', description: Not placed; the text says why}
+        '504': {$ref: '#/components/responses/Error', description: The changes have not all been written to the folder. The error message gives the reason}
         default: {$ref: '#/components/responses/Error'}
 
   /healthz:
@@ -697,7 +712,7 @@ paths:
       security: [{}]
       responses:
         '200':
-          description: The process works
+          description: The process is working
           content: {text/plain: {}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -711,7 +726,9 @@ paths:
       security: [{}]
       responses:
         '200':
-          description: 'The folder has the files that were committed when the node started and the node sees a majority, or it is the survivor of two servers'
+          description: >-
+            The node has all files that were committed before it started, and it can reach a majority of the voters or
+            is the surviving server of a two-server cluster
           content: {text/plain: {}}
         '503':
           description: Not ready
@@ -727,7 +744,7 @@ paths:
       x-guests: allowed
       responses:
         '200':
-          description: See monitor.md
+          description: The metrics in the Prometheus text format. See monitor.md
           content: {text/plain: {}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -735,13 +752,15 @@ paths:
     get:
       operationId: cluster
       tags: [State]
-      summary: 'Every member, and one verdict on the cluster'
-      description: 'A member is asked once a second at most, and every 15 seconds while nobody asks.'
+      summary: 'Get the state of every member, and an overall verdict on the cluster'
+      description: >-
+        The node polls each member at most once per second. While no client requests this information, it polls every 15
+        seconds.
       x-role: read
       x-guests: allowed
       responses:
         '200':
-          description: 'What `lockstep status` prints'
+          description: 'The information that `lockstep status` prints'
           content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -749,12 +768,12 @@ paths:
     get:
       operationId: status
       tags: [State]
-      summary: This node in detail
+      summary: Get the detailed state of this node
       x-role: read
       x-guests: allowed
       responses:
         '200':
-          description: Its state
+          description: The state of this node
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -762,13 +781,13 @@ paths:
     get:
       operationId: room
       tags: [State]
-      summary: The size of each part of the state directory
-      description: Takes seconds with a long history.
+      summary: Get the disk usage of each part of the state directory
+      description: This request can take several seconds if the history is large.
       x-role: read
       x-guests: refused
       responses:
         '200':
-          description: The largest first
+          description: 'The parts of the state directory, largest first'
           content: {application/json: {schema: {$ref: '#/components/schemas/StateParts'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -776,12 +795,12 @@ paths:
     get:
       operationId: tree
       tags: [State]
-      summary: Digests of the catalog and the folder of this node
+      summary: Get the digests of the catalog and of the folder on this node
       x-role: read
       x-guests: refused
       responses:
         '200':
-          description: Both at one log index
+          description: 'Both digests, computed at the same log index'
           content: {application/json: {schema: {$ref: '#/components/schemas/Tree'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -789,14 +808,14 @@ paths:
     get:
       operationId: trace
       tags: [State]
-      summary: The stages of the last edits of a file on each node
+      summary: 'Get the replication latency of the latest edits of a file, by stage and node'
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
       responses:
         '200':
-          description: 'What `lockstep trace` prints'
+          description: 'The information that `lockstep trace` prints'
           content: {application/json: {schema: {$ref: '#/components/schemas/Trace'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -804,14 +823,14 @@ paths:
     get:
       operationId: pathState
       tags: [State]
-      summary: On which servers a path is, and why it is not on the others
+      summary: 'Show which servers have a path, and why the other servers do not'
       x-role: read
       x-guests: as-on-disk
       parameters:
         - $ref: '#/components/parameters/path'
       responses:
         '200':
-          description: 'What `lockstep status PATH` prints'
+          description: 'The information that `lockstep status PATH` prints'
           content: {application/json: {schema: {$ref: '#/components/schemas/PathState'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -819,7 +838,7 @@ paths:
     get:
       operationId: folders
       tags: [State]
-      summary: The folders of this server whose dashboards the caller may open
+      summary: List the folders on this server whose dashboards the caller may open
       x-role: read
       x-guests: allowed
       responses:
@@ -837,7 +856,7 @@ paths:
       x-guests: allowed
       responses:
         '200':
-          description: Voters first
+          description: 'The members, with the voters first'
           content: {application/json: {schema: {$ref: '#/components/schemas/Members'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -851,9 +870,9 @@ paths:
       requestBody: {$ref: '#/components/requestBodies/Empty'}
       responses:
         '200':
-          description: '`command` lets one server join, within an hour'
+          description: 'The field `command` contains a command with which one server can join. It is valid for one hour'
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/members/remove:
@@ -868,9 +887,9 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Dismissal'}}}
       responses:
         '200':
-          description: '`changed` is false if it was removed before'
+          description: 'The member is removed. `changed` is false if it had already been removed'
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: 'The majority or a last copy would be lost, or the node never was a member'}
+        '409': {$ref: '#/components/responses/Error', description: 'The removal would lose the quorum or the last copy of a file, or the node was never a member'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/members/replace:
@@ -885,24 +904,24 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Dismissal'}}}
       responses:
         '200':
-          description: '`command` lets its successor join'
+          description: 'The field `command` contains the command with which the replacement server joins'
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: 'The majority or a last copy would be lost, or the node is no member'}
+        '409': {$ref: '#/components/responses/Error', description: 'The replacement would lose the quorum or the last copy of a file, or the node is not a member'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/members/renew:
     post:
       operationId: renewKey
       tags: [Members]
-      summary: Begin to renew the key of this node
+      summary: Start renewing the key of this node
       x-role: admin
       x-guests: refused
       requestBody: {$ref: '#/components/requestBodies/Empty'}
       responses:
         '200':
-          description: The renewal has begun
+          description: The renewal has started
           content: {application/json: {schema: {$ref: '#/components/schemas/Renewal'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/members/address:
@@ -919,7 +938,7 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/leader/transfer:
@@ -936,14 +955,14 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/leader/pin:
     post:
       operationId: pinLeader
       tags: [Members]
-      summary: Let a node lead whenever it is up to date
+      summary: 'Pin the leadership to a node, so that it is the leader whenever it is up to date'
       x-role: admin
       x-guests: refused
       requestBody:
@@ -953,14 +972,14 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/leader/unpin:
     post:
       operationId: unpinLeader
       tags: [Members]
-      summary: End the pin
+      summary: Stop pinning the leadership to a node
       x-role: admin
       x-guests: refused
       requestBody: {$ref: '#/components/requestBodies/Empty'}
@@ -968,20 +987,20 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/lines:
     post:
       operationId: measureLines
       tags: [Members]
-      summary: Measure the link to each other voter
+      summary: Measure the latency and bandwidth of the link to each other voter
       x-role: admin
       x-guests: refused
       requestBody: {$ref: '#/components/requestBodies/Empty'}
       responses:
         '200':
-          description: 'What `lockstep doctor` prints of them'
+          description: 'The measurements that `lockstep doctor` prints'
           content: {application/json: {schema: {$ref: '#/components/schemas/Lines'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -989,7 +1008,7 @@ paths:
     post:
       operationId: verify
       tags: [Maintenance]
-      summary: Compare all nodes
+      summary: Verify that all nodes have the same files
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -998,10 +1017,10 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/Verify'}}}
       responses:
         '200':
-          description: 'The report; `same` is the verdict'
+          description: 'The report. The field `same` is the overall result'
           content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
         '202':
-          description: 'The time is over while nodes still read. Ask again with `continue`'
+          description: 'The request timed out while nodes were still reading their files. Send it again with `continue`'
           content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1009,7 +1028,7 @@ paths:
     post:
       operationId: resumeDeletions
       tags: [Maintenance]
-      summary: End a halt of deletions by deleting the missing files on all nodes
+      summary: 'Resume halted deletions, and delete the missing files on all nodes'
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -1018,14 +1037,14 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/deletions/restore:
     post:
       operationId: restoreMissing
       tags: [Maintenance]
-      summary: End a halt by placing the missing and outdated files again
+      summary: Resume halted replication by restoring the missing and outdated files on this node
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -1034,14 +1053,14 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/deletions/rollback:
     post:
       operationId: rollBack
       tags: [Maintenance]
-      summary: Give all nodes the files of a folder that was restored to an older state
+      summary: 'Roll all nodes back to the folder of this node, after it was restored to an older state'
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -1050,15 +1069,15 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/disks/{path}:
     post:
       operationId: acceptDisk
       tags: [Maintenance]
-      summary: Accept the disk that is now mounted at a directory
-      description: Files that it lacks are deleted on all nodes.
+      summary: Accept the disk that is currently mounted at a directory
+      description: Files that are missing from the disk are deleted on all nodes.
       x-role: admin
       x-guests: refused
       x-needs: folder
@@ -1069,19 +1088,19 @@ paths:
         '200':
           description: Done
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/owners:
     get:
       operationId: owners
       tags: [Maintenance]
-      summary: Ask how owners are replicated
+      summary: Get whether file owners are replicated by name or by number
       x-role: read
       x-guests: allowed
       responses:
         '200':
-          description: The agreement of the cluster
+          description: The setting that the cluster has agreed on
           content: {application/json: {schema: {$ref: '#/components/schemas/Owners'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1089,7 +1108,7 @@ paths:
     post:
       operationId: useOwnerNumbers
       tags: [Maintenance]
-      summary: 'Replicate owners by number, for good'
+      summary: Switch permanently to replicating file owners by number
       x-role: admin
       x-guests: refused
       x-needs: writer
@@ -1098,32 +1117,32 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/UseNumbers'}}}
       responses:
         '200':
-          description: Agreed
+          description: The cluster replicates owners by number
           content: {application/json: {schema: {$ref: '#/components/schemas/NumbersUsed'}}}
-        '409': {$ref: '#/components/responses/Error', description: A member cannot take part; the text names it}
+        '409': {$ref: '#/components/responses/Error', description: A member cannot replicate owners by number. The error message names the member}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/reload:
     post:
       operationId: reload
       tags: [Maintenance]
-      summary: Read the settings again
+      summary: Reload the configuration
       x-role: admin
       x-guests: refused
       requestBody: {$ref: '#/components/requestBodies/Empty'}
       responses:
         '200':
-          description: The keys that have changed
+          description: The settings that have changed
           content: {application/json: {schema: {$ref: '#/components/schemas/Reloaded'}}}
-        '422': {$ref: '#/components/responses/Error', description: 'The configuration has a mistake, and all settings stay'}
+        '422': {$ref: '#/components/responses/Error', description: 'The configuration contains an error, and no setting was changed'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/hooks:
     post:
       operationId: reportHooks
       tags: [Maintenance]
-      summary: Report the hooks that fail on this server
-      description: The service of the hooks sends this. A report is forgotten after a minute.
+      summary: Report the hooks that are failing on this server
+      description: 'The service `lockstep-hooks` sends this request. A report expires after one minute.'
       x-role: admin
       x-guests: refused
       requestBody:
@@ -1139,14 +1158,14 @@ paths:
     get:
       operationId: me
       tags: [Access]
-      summary: 'Ask who the caller is, and whether they may add files to a directory'
+      summary: 'Get the name and role of the caller, and whether the caller may add files to a directory'
       x-role: read
       x-guests: allowed
       parameters:
         - $ref: '#/components/parameters/path'
       responses:
         '200':
-          description: The caller
+          description: Information about the caller
           content: {application/json: {schema: {$ref: '#/components/schemas/Me'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1159,7 +1178,7 @@ paths:
       x-guests: refused
       responses:
         '200':
-          description: Without their secrets
+          description: 'The credentials, without their secrets'
           content: {application/json: {schema: {$ref: '#/components/schemas/Credentials'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1175,9 +1194,9 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewCredential'}}}
       responses:
         '200':
-          description: '`command` is the secret'
+          description: 'The field `command` contains the secret'
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
-        '409': {$ref: '#/components/responses/Error', description: The order is refused or has failed}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/access/remove:
@@ -1201,7 +1220,7 @@ paths:
     post:
       operationId: signInLink
       tags: [Access]
-      summary: Create a link that signs a browser in
+      summary: Create a sign-in link for a browser
       x-role: admin
       x-guests: refused
       requestBody:
@@ -1210,8 +1229,8 @@ paths:
       responses:
         '200':
           description: >-
-            `command` is the link. It works once, within five minutes. Without HTTPS it is the address of the
-            dashboard
+            The field `command` contains the link, which can be used once and expires after five minutes. If HTTPS is
+            not configured, the field contains the address of the dashboard instead
           content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1219,16 +1238,16 @@ paths:
     get:
       operationId: signIn
       tags: [Access]
-      summary: 'Sign a browser in, for twelve hours'
+      summary: Sign a browser in for twelve hours
       x-role: anybody
       x-guests: allowed
       security: [{}]
       parameters:
-        - {name: link, in: query, schema: {type: array, items: {type: string}}, description: The secret of the link; one for each folder}
+        - {name: link, in: query, schema: {type: array, items: {type: string}}, description: 'The secret from the sign-in link. To sign in to several folders, repeat the parameter for each folder'}
       responses:
-        '303': {description: 'Sets the cookie of the session, and leads to the dashboard'}
+        '303': {description: Sets the session cookie and redirects to the dashboard}
         '401':
-          description: 'The link was used, or is too old'
+          description: 'The link has already been used, or has expired'
           content: {text/html: {}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1236,21 +1255,21 @@ components:
   securitySchemes:
     credential: {type: http, scheme: bearer, description: 'The secret that `lockstep access add` prints'}
   parameters:
-    path: {name: path, in: path, required: true, schema: {type: string}, description: 'Names joined by `/`, each percent-encoded. Empty for the folder itself'}
-    consistency: {name: consistency, in: query, schema: {type: string, enum: [linearizable, local], default: linearizable}, description: '`local` reads the state of this node, and needs no majority'}
-    at: {name: at, in: query, schema: {type: string}, description: 'An earlier moment, as a log index or an RFC 3339 time. Not for guests'}
+    path: {name: path, in: path, required: true, schema: {type: string}, description: 'The path in the folder, as percent-encoded names separated by `/`. An empty path means the folder itself'}
+    consistency: {name: consistency, in: query, schema: {type: string, enum: [linearizable, local], default: linearizable}, description: '`local` reads the state of this node, which may be stale, and needs no quorum'}
+    at: {name: at, in: query, schema: {type: string}, description: 'An earlier point in time, as a log index or an RFC 3339 time. Guests may not use this parameter'}
     revision: {name: revision, in: query, schema: {type: string}, description: 'A revision from the history, such as `184219.0`'}
-    only: {name: only, in: query, schema: {type: array, items: {type: string}}, description: 'Only paths that match one of these patterns, written as in `.lockstepignore`'}
-    node: {name: node, in: query, schema: {type: string}, description: Only changes of this node}
-    who: {name: who, in: query, schema: {type: string}, description: Only changes of this person}
-    what: {name: what, in: query, schema: {$ref: '#/components/schemas/Kind'}, description: Only changes of this kind}
-    wait: {name: wait, in: query, schema: {type: integer, default: 0, minimum: 0, maximum: 50}, description: Seconds to wait}
-    upload: {name: id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9-]{16,64}$'}, description: 'The `Lockstep-Upload` of the request that broke off'}
-    If-Match: {name: If-Match, in: header, schema: {type: string}, description: 'Only if this is the current revision, such as `"184219.0"`'}
+    only: {name: only, in: query, schema: {type: array, items: {type: string}}, description: 'Returns only paths that match one of these patterns, which have the syntax of `.lockstepignore`'}
+    node: {name: node, in: query, schema: {type: string}, description: Returns only the changes that this node made}
+    who: {name: who, in: query, schema: {type: string}, description: Returns only the changes that this person made}
+    what: {name: what, in: query, schema: {$ref: '#/components/schemas/Kind'}, description: Returns only changes of this kind}
+    wait: {name: wait, in: query, schema: {type: integer, default: 0, minimum: 0, maximum: 50}, description: The maximum number of seconds to wait}
+    upload: {name: id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9-]{16,64}$'}, description: 'The `Lockstep-Upload` ID of the interrupted request'}
+    If-Match: {name: If-Match, in: header, schema: {type: string}, description: 'Performs the request only if this is the current revision, such as `"184219.0"`'}
   headers:
-    Lockstep-Index: {schema: {type: integer}, description: The log index at which the answer was read}
+    Lockstep-Index: {schema: {type: integer}, description: The log index at which the data was read}
     ETag: {schema: {type: string}, description: 'The revision, in quotes'}
-    Lockstep-Kind: {schema: {type: string, enum: [file, symlink]}, description: The body of a symlink is its target}
+    Lockstep-Kind: {schema: {type: string, enum: [file, symlink]}, description: 'The type of the entry. For a symlink, the response body is the target of the link'}
     Lockstep-Unplaced: {schema: {type: integer}, description: The number of files that this node cannot write}
   requestBodies:
     Empty:
@@ -1259,33 +1278,36 @@ components:
   responses:
     Error:
       description: >-
-        400: the path, a parameter or the body is malformed. 401: the credential is missing or unknown. 403: the caller
-        may not do this. 409: see `x-needs`. 413: the body is too large. 415: a POST is not `application/json`.
-        500: the node has failed. 503: it is busy or stopping; see `Retry-After`.
+        400: the path, a parameter or the body is malformed. 401: the credential is missing or unknown. 403: permission
+        denied. 409: this kind of node cannot perform the operation (see `x-needs`). 413: the body is too large. 415:
+        the content type of a POST request is not `application/json`. 500: an internal error occurred. 503: the node is
+        busy or is shutting down (see `Retry-After`).
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
   schemas:
     Kind:
       description: >-
-        `conflict` is a new conflict copy. `forgotten` became ignored, and its files stay. `dropped` and `undone` are
-        versions that lost, and `erased` is an erasure, with an empty path; only the journal has these three.
+        The kind of change. `conflict` means that a conflict copy was created. `forgotten` means that an ignored path is
+        no longer replicated, although the nodes keep their files. `dropped` and `undone` are versions that lost a
+        conflict or were reverted. `erased` is an erasure, and has an empty path. `dropped`, `undone` and `erased`
+        appear only in the journal.
       type: string
       enum: [created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone, erased]
     Error:
       type: object
       properties:
-        error: {type: string, description: One line that says what to do}
+        error: {type: string, description: A one-line error message that says what to do}
     Done:
       type: object
       properties:
         done: {type: boolean}
-        changed: {type: boolean, description: False if the order had been carried out before}
-        command: {type: string, description: 'The result, such as a command for another server'}
+        changed: {type: boolean, description: False if the operation had already been performed}
+        command: {type: string, description: 'The result, such as a command to run on another server'}
         advice: {type: string}
-        givenUp: {type: array, items: {type: string}, description: 'The losses that `force` has accepted'}
+        givenUp: {type: array, items: {type: string}, description: 'The losses that the caller accepted by setting `force`'}
     Timeout:
       type: object
       properties:
-        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, an hour at most'}
+        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, in milliseconds. The maximum is one hour'}
     Problem:
       type: object
       properties:
@@ -1300,12 +1322,12 @@ components:
       type: object
       properties:
         path: {type: string}
-        revision: {type: string, description: The new one}
-        restored: {type: string, description: The one that came back}
+        revision: {type: string, description: The new revision}
+        restored: {type: string, description: The old revision that was restored}
     Upload:
       type: object
       properties:
-        received: {type: integer, description: Bytes}
+        received: {type: integer, description: The number of bytes that the node has received}
     Unfinished:
       type: object
       properties:
@@ -1320,16 +1342,16 @@ components:
       properties:
         path: {type: string}
         index: {type: integer}
-        entries: {type: array, items: {$ref: '#/components/schemas/ListedEntry'}, description: In the order of their names}
-        deleted: {type: array, items: {type: string}, description: Paths that can be restored}
-        deletedFiles: {type: array, items: {$ref: '#/components/schemas/DeletedFile'}, description: The same paths with their details}
-        isWhole: {type: boolean, description: False if there are more}
+        entries: {type: array, items: {$ref: '#/components/schemas/ListedEntry'}, description: 'The entries, sorted by name'}
+        deleted: {type: array, items: {type: string}, description: The deleted paths that can be restored}
+        deletedFiles: {type: array, items: {$ref: '#/components/schemas/DeletedFile'}, description: 'The same paths as in `deleted`, with details'}
+        isWhole: {type: boolean, description: False if the listing is truncated}
     DeletedFile:
       type: object
       properties:
         path: {type: string}
-        size: {type: integer, description: Of its last version}
-        time: {type: [string, 'null'], format: date-time, description: Of the deletion}
+        size: {type: integer, description: The size of the last version of the file}
+        time: {type: [string, 'null'], format: date-time, description: The time of the deletion}
         node: {type: string}
     Usage:
       type: object
@@ -1352,48 +1374,48 @@ components:
     Erase:
       type: object
       properties:
-        olderThan: {type: [string, integer], description: Only versions that were replaced or deleted up to this log index or time}
+        olderThan: {type: [string, integer], description: Erases only the versions that were replaced or deleted up to this log index or time}
         plan: {type: boolean, default: true}
-        now: {type: integer, description: 'From the plan. Required if `plan` is false'}
+        now: {type: integer, description: 'The `now` value from the plan. Required if `plan` is false'}
     Erasure:
       type: object
       properties:
-        now: {type: integer, description: The log index of the plan}
+        now: {type: integer, description: The log index at which the plan was made}
         until: {type: integer, description: '`olderThan` as a log index'}
         files: {type: integer}
         versions: {type: integer}
         bytes: {type: integer}
-        some: {type: array, items: {type: string}, description: The first 10 paths}
-        current: {type: integer, description: 'The number of current files, which stay'}
-        shared: {type: array, items: {type: string}, description: The first 100 paths that have one of the contents and keep it}
+        some: {type: array, items: {type: string}, description: The first 10 affected paths}
+        current: {type: integer, description: 'The number of current files, which are not erased'}
+        shared: {type: array, items: {type: string}, description: The first 100 other paths that have the same content as an erased version. They keep that content}
         hasMoreShared: {type: boolean}
-        index: {type: integer, description: The log index of the order}
+        index: {type: integer, description: The log index at which the erasure was committed}
     ClusterHistory:
       description: Times are milliseconds since 1970, or 0 if no server has reported them.
       type: object
       properties:
         completeSince: {type: integer, description: No server has pruned a version that was current after this time}
-        deletedSince: {type: integer, description: The same for the last versions of deleted and overwritten files}
-        warnings: {type: array, items: {type: string}, description: About early pruning and unfinished erasures}
+        deletedSince: {type: integer, description: Deleted and overwritten files can be restored back to this time}
+        warnings: {type: array, items: {type: string}, description: Warnings about early pruning and unfinished erasures}
     NodeHistory:
       description: Times are milliseconds since 1970.
       type: object
       properties:
         completeSince: {type: integer, description: This node has pruned no version that was current after this time}
-        deletedSince: {type: integer, description: The same for the last versions of deleted and overwritten files}
-        prunedEarlyBy: {type: [string, 'null'], enum: [history-bytes, history-count, disk, records, null], description: The limit that has pruned such a version before `history-age`}
+        deletedSince: {type: integer, description: 'Since this time, this node has not pruned the last version of any deleted or overwritten file'}
+        prunedEarlyBy: {type: [string, 'null'], enum: [history-bytes, history-count, disk, records, null], description: 'The limit that caused the last version of a file to be pruned before `history-age`'}
         erasing: {type: array, items: {type: string}, description: The members that have not finished an erasure}
     ListedEntry:
       type: object
       properties:
         name: {type: string}
         type: {type: string, enum: [file, symlink, directory]}
-        size: {type: [integer, 'null'], description: 'For a directory, of all files below it; null if they are too many to count'}
+        size: {type: [integer, 'null'], description: 'The size in bytes. For a directory, the total size of all files below it, or null if there are too many files to count'}
         files: {type: [integer, 'null'], description: The number of files below a directory}
         revision: {type: string}
-        mode: {type: string, description: Octal}
+        mode: {type: string, description: The permissions in octal}
         modified: {type: [string, 'null'], format: date-time}
-        node: {type: [string, 'null'], description: Made the last change to it or below it}
+        node: {type: [string, 'null'], description: The node that made the last change to this entry or to anything below it}
         isConflictCopy: {type: boolean}
     Search:
       type: object
@@ -1406,18 +1428,18 @@ components:
         path: {type: string}
         type: {type: string, enum: [file, symlink, directory]}
         size: {type: [integer, 'null']}
-        time: {type: integer, description: Of the last change or the deletion. Milliseconds since 1970}
+        time: {type: integer, description: 'The time of the last change or of the deletion, in milliseconds since 1970'}
         isDeleted: {type: boolean}
-        node: {type: [string, 'null'], description: Deleted it}
+        node: {type: [string, 'null'], description: The node that deleted the entry}
     Ruling:
       type: object
       properties:
         path: {type: string}
         ignored: {type: boolean}
-        line: {type: [integer, 'null'], description: 'The line of `.lockstepignore` that decides'}
-        rule: {type: [string, 'null'], description: Its text}
+        line: {type: [integer, 'null'], description: 'The number of the line in `.lockstepignore` that applies to the path'}
+        rule: {type: [string, 'null'], description: The text of the rule that applies to the path}
         replicated: {type: boolean}
-        generated: {type: [string, 'null'], description: The rule by which the file gets no conflict copies}
+        generated: {type: [string, 'null'], description: 'The rule that marks the file as generated, so that it gets no conflict copies'}
         problems: {type: array, items: {type: string}, description: Lines of `.lockstepignore` that have no effect}
         generatedProblems: {type: array, items: {type: string}, description: Lines of `.lockstepgenerated` that have no effect}
         orderedProblems: {type: array, items: {type: string}, description: Lines of `.lockstepordered` that have no effect}
@@ -1428,14 +1450,14 @@ components:
         index: {type: integer}
         current: {type: [string, 'null'], description: The current revision}
         revisions: {type: array, items: {$ref: '#/components/schemas/Revision'}}
-        unreached: {type: array, items: {type: string}, description: Nodes that did not answer}
+        unreached: {type: array, items: {type: string}, description: Nodes that did not respond}
     Revision:
       type: object
       properties:
         revision: {type: string}
         what: {type: string, description: '`created`, `edited`, `moved`, `conflict copy`, `deleted`, `released`, `dropped` or `undone`'}
         node: {type: string}
-        time: {type: [string, 'null'], format: date-time, description: By the clock of that node}
+        time: {type: [string, 'null'], format: date-time, description: 'The time of the change, according to the clock of the node that made it'}
         type: {type: [string, 'null'], enum: [file, symlink, null], description: Null for a deletion}
         size: {type: integer}
         digest: {type: [string, 'null']}
@@ -1444,68 +1466,70 @@ components:
         modified: {type: [string, 'null'], format: date-time}
         from: {type: [string, 'null'], description: The path before a move}
         current: {type: boolean}
-        heldBy: {type: array, items: {type: string}, description: Nodes that have the bytes}
-        gone: {type: boolean, description: No node has the bytes}
-        unfinished: {type: boolean, description: 'A program had the file open for writing, so this may be a part'}
+        heldBy: {type: array, items: {type: string}, description: The nodes that store the content of this revision}
+        gone: {type: boolean, description: True if no node has the content any more}
+        unfinished: {type: boolean, description: 'True if an application had the file open for writing, so that this revision may be incomplete'}
     Deletions:
       type: object
       properties:
         index: {type: integer}
         deletions: {type: array, items: {$ref: '#/components/schemas/Deletion'}}
     Deletion:
-      description: 'A file, a directory that is gone, or files that were deleted together in one directory.'
+      description: >-
+        A deleted file, a deleted directory, or a group of files that were deleted together in one directory.
       type: object
       properties:
         index: {type: integer, description: The first log index of the deletion}
         time: {type: integer, description: Milliseconds since 1970}
         node: {type: string}
-        path: {type: string, description: A directory ends in a slash}
+        path: {type: string, description: The path of a directory ends with a slash}
         files: {type: integer}
-        bytes: {type: integer, description: The size of the files}
-        names: {type: array, items: {type: string}, description: 'Of the files, if their directory still exists'}
+        bytes: {type: integer, description: The total size of the deleted files}
+        names: {type: array, items: {type: string}, description: 'The names of the deleted files, if their directory still exists'}
     Moment:
-      description: 'A log index, an RFC 3339 time, or `deletion`, which brings back only the files of a deleted directory'
+      description: >-
+        A log index, an RFC 3339 time, or the word `deletion`, which restores only the files of a deleted directory
       type: [integer, string]
     Rewind:
       type: object
       required: [to]
       properties:
         to: {$ref: '#/components/schemas/Moment'}
-        plan: {type: boolean, default: true, description: False makes the rewind}
-        now: {type: integer, description: 'The `now` of the plan that somebody has agreed to. Later changes stay'}
-        node: {type: string, description: Undoes only the changes of this node}
-        keepNew: {type: boolean, description: Keeps the files that were created since then}
+        plan: {type: boolean, default: true, description: 'If true, only the plan is returned. Set it to false to perform the rewind'}
+        now: {type: integer, description: 'The `now` value from the plan that the user approved. Changes after this log index are not reverted'}
+        node: {type: string, description: Reverts only the changes that this node made}
+        keepNew: {type: boolean, description: 'Keeps the files that were created after the point in time in `to`'}
     RewindPlan:
-      description: The numbers count files and symlinks.
+      description: The plan of a rewind. The numbers count files and symlinks.
       type: object
       properties:
-        at: {type: integer, description: 'The moment, as a log index'}
+        at: {type: integer, description: 'The point in time to rewind to, as a log index'}
         now: {type: integer}
-        last: {oneOf: [{$ref: '#/components/schemas/Change'}, {type: 'null'}], description: The last change that stays}
-        back: {type: integer, description: Come back}
-        older: {type: integer, description: Get an older content or older attributes}
-        moved: {type: integer, description: Get their old name}
-        gone: {type: integer, description: Are deleted}
-        lost: {type: integer, description: Have no bytes any more}
-        disputed: {type: integer, description: 'Were changed by another node later, and stay'}
-        directories: {type: object, additionalProperties: {type: integer}, description: The same numbers for directories}
-        some: {type: object, additionalProperties: {type: array, items: {type: string}}, description: The first paths behind each number}
+        last: {oneOf: [{$ref: '#/components/schemas/Change'}, {type: 'null'}], description: The last change that is not reverted}
+        back: {type: integer, description: The number of deleted files that will be restored}
+        older: {type: integer, description: The number of files that will get older content or older attributes}
+        moved: {type: integer, description: The number of files that will get their old name back}
+        gone: {type: integer, description: The number of files that will be deleted}
+        lost: {type: integer, description: 'The number of files that cannot be restored, because their old content is no longer available'}
+        disputed: {type: integer, description: 'The number of files that will be left unchanged, because another node changed them later'}
+        directories: {type: object, additionalProperties: {type: integer}, description: The same counts for directories}
+        some: {type: object, additionalProperties: {type: array, items: {type: string}}, description: The first few paths for each of the counts}
     RewindProgress:
       type: object
       properties:
         done: {type: integer}
         of: {type: integer}
-        left: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: 'In the last line, the entries that stay as they are'}
-        undo: {type: integer, description: 'In the last line, the `to` that undoes this rewind'}
-        error: {type: string, description: In the last line of an interrupted rewind}
+        left: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: The entries that were left unchanged. Present only in the last line}
+        undo: {type: integer, description: 'The value of `to` that undoes this rewind. Present only in the last line'}
+        error: {type: string, description: The reason why the rewind was interrupted. Present only in the last line}
     Conflicts:
       type: object
       properties:
         conflicts: {type: array, items: {$ref: '#/components/schemas/Conflict'}}
     Conflict:
       description: >-
-        `file` is the path that the copy was to have. Its other fields are null if it was deleted or renamed
-        meanwhile.
+        A conflict copy and the file that it conflicts with. `file` is the path of the original file. The other fields
+        that start with `file` are null if the original file has since been deleted or renamed.
       type: object
       properties:
         copy: {type: string}
@@ -1534,7 +1558,7 @@ components:
       type: object
       properties:
         index: {type: integer, description: All changes up to this log index are included}
-        first: {type: integer, description: The first log index whose changes are known}
+        first: {type: integer, description: The oldest log index whose changes are still available}
         changes: {type: array, items: {$ref: '#/components/schemas/Change'}}
     UnknownChanges:
       type: object
@@ -1544,31 +1568,31 @@ components:
     Change:
       type: object
       properties:
-        index: {type: integer, description: Changes of one index are one step}
+        index: {type: integer, description: The log index. All changes with the same index form one atomic step}
         what: {$ref: '#/components/schemas/Kind'}
         path: {type: string}
-        from: {type: [string, 'null'], description: 'The old path of an entry that has another one now, also with `edited`'}
+        from: {type: [string, 'null'], description: 'The previous path, if the entry was moved. An `edited` change can have a previous path, too'}
         type: {type: string, enum: [file, symlink, directory]}
         size: {type: [integer, 'null']}
-        digest: {type: [string, 'null'], description: Null also if the caller may not read the file}
-        mode: {type: string, description: Octal}
+        digest: {type: [string, 'null'], description: The digest of the content. It is also null if the caller may not read the file}
+        mode: {type: string, description: The permissions in octal}
         revision: {type: string}
         node: {type: string}
-        who: {type: [string, 'null'], description: 'The person, if known'}
-        time: {type: [string, 'null'], format: date-time, description: By the clock of that node}
-        placed: {type: [boolean, 'null'], description: Whether it is in the folder of this node; null in the journal}
+        who: {type: [string, 'null'], description: 'The person who made the change, if known'}
+        time: {type: [string, 'null'], format: date-time, description: 'The time of the change, according to the clock of the node that made it'}
+        placed: {type: [boolean, 'null'], description: Whether this node has written the change to its folder. Always null in the journal}
     Entry:
       type: object
       properties:
         path: {type: string}
         type: {type: string, enum: [file, symlink, directory]}
-        size: {type: integer, description: Only of a file}
-        digest: {type: [string, 'null'], description: Only of a file}
-        target: {type: string, description: Only of a symlink}
+        size: {type: integer, description: Present only for files}
+        digest: {type: [string, 'null'], description: Present only for files}
+        target: {type: string, description: Present only for symlinks}
         mode: {type: string}
         modified: {type: string, format: date-time}
-        owner: {type: string, description: 'A name, a number as in `+1000`, or empty'}
-        group: {type: string, description: Likewise; an ACL may follow}
+        owner: {type: string, description: 'A user name, a numeric ID such as `+1000`, or an empty string'}
+        group: {type: string, description: 'A group name, a numeric ID or an empty string, optionally followed by an ACL'}
         revision: {type: string}
     Timeline:
       type: object
@@ -1587,19 +1611,20 @@ components:
     LargeDeletion:
       type: object
       properties:
-        index: {type: integer, description: 'Rewind to `index - 1` to undo it'}
+        index: {type: integer, description: 'To undo the deletion, rewind to `index - 1`'}
         time: {type: string, format: date-time}
         node: {type: string}
         path: {type: string}
         files: {type: integer}
     CommitsEvent:
-      description: 'Files and symlinks that were committed, in at most 40 lines.'
+      description: 'A summary of the committed changes to files and symlinks, in at most 40 items.'
       type: object
       properties:
         index: {type: integer, x-hidden-from-guests: true}
         changes: {type: array, items: {$ref: '#/components/schemas/CommitLine'}, x-hidden-from-guests: true}
     CommitLine:
-      description: 'Changes of one node in one directory are one line, whose `path` ends in a slash.'
+      description: >-
+        Changes that one node made in one directory are combined into one item, whose `path` ends with a slash.
       type: object
       properties:
         at: {type: integer, description: Milliseconds since 1970}
@@ -1610,28 +1635,28 @@ components:
         count: {type: integer}
         bytes: {type: integer}
     PulseEvent:
-      description: Once a second while something happens.
+      description: This event is sent once per second while there is activity.
       type: object
       properties:
-        second: {type: integer, description: Since 1970}
-        placed: {type: object, additionalProperties: {type: integer}, description: Entries that each node has placed in that second}
+        second: {type: integer, description: Seconds since 1970}
+        placed: {type: object, additionalProperties: {type: integer}, description: The number of entries that each node wrote to its folder in that second}
     Sync:
       type: object
       properties:
-        up: {type: boolean, description: Also waits for the folders of all servers that answer}
-        all: {type: boolean, description: 'Also waits for all folders, and fails if a server does not answer'}
+        up: {type: boolean, description: Also waits until all reachable servers have written the changes to their folders}
+        all: {type: boolean, description: 'Also waits until all servers have written the changes to their folders, and fails if a server does not respond'}
         scan: {type: boolean, description: Rescans the folder first}
-        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, an hour at most'}
+        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, in milliseconds. The maximum is one hour'}
     Synced:
       type: object
       properties:
         done: {type: boolean}
-        index: {type: integer, description: Includes all changes before the call}
-        unsettled: {type: array, items: {type: string}, description: A guest only learns whether it is empty}
-        absent: {type: array, items: {type: string}, description: Servers that do not answer}
-        unplaced: {type: array, items: {$ref: '#/components/schemas/Unplaced'}, description: Files that a server cannot write. Nobody waits for them}
-        joining: {type: array, items: {type: string}, description: 'With `all` or `up`: servers that are still joining. Nobody waits for them, and their folders may lack any file'}
-        changing: {type: array, items: {$ref: '#/components/schemas/ChangingFile'}, description: 'Files of this folder that change faster than they can be read. They are not committed, even if `done` is true'}
+        index: {type: integer, description: A log index that includes all changes made before the request}
+        unsettled: {type: array, items: {type: string}, description: The reasons why the request is still waiting. A guest learns only whether the list is empty}
+        absent: {type: array, items: {type: string}, description: Servers that do not respond}
+        unplaced: {type: array, items: {$ref: '#/components/schemas/Unplaced'}, description: Files that a server cannot write. The request does not wait for them}
+        joining: {type: array, items: {type: string}, description: 'With `all` or `up`, the servers that are still joining the cluster. The request does not wait for them, so any file may be missing from their folders'}
+        changing: {type: array, items: {$ref: '#/components/schemas/ChangingFile'}, description: 'Files on this node that change faster than the node can read them. They are not committed, even if `done` is true'}
     ChangingFile:
       type: object
       properties:
@@ -1646,20 +1671,20 @@ components:
     Gather:
       type: object
       properties:
-        scan: {type: boolean, description: Each server rescans first}
-        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, an hour at most'}
+        scan: {type: boolean, description: Makes each server rescan its files first}
+        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait, in milliseconds. The maximum is one hour'}
     Gathered:
       type: object
       properties:
         done: {type: boolean}
-        index: {type: integer, description: '-1 if the changes are not all committed'}
-        unsettled: {type: array, items: {type: string}, description: A guest only learns whether it is empty}
-        absent: {type: array, items: {type: string}, description: Servers that do not answer}
-        older: {type: array, items: {type: string}, description: Servers that can only be waited for with their whole folder; see upgrading.md}
+        index: {type: integer, description: 'A log index that includes the changes of the other servers, or -1 if these changes are not all committed yet'}
+        unsettled: {type: array, items: {type: string}, description: The reasons why the request is still waiting. A guest learns only whether the list is empty}
+        absent: {type: array, items: {type: string}, description: Servers that do not respond}
+        older: {type: array, items: {type: string}, description: 'Servers that run an older version of Lockstep. For these servers, the request waits for the whole folder instead of only the path. See upgrading.md'}
     Cluster:
       type: object
       properties:
-        node: {type: string, description: The one that answers}
+        node: {type: string, description: The node that handled this request}
         version: {type: string}
         commit: {type: [string, 'null']}
         now: {type: integer, description: Milliseconds since 1970}
@@ -1667,41 +1692,53 @@ components:
         entries: {type: integer}
         bytes: {type: integer}
         conflicts: {type: integer}
-        tooFewHolders: {type: integer, description: Versions that less than a majority of the servers holds}
+        tooFewHolders: {type: integer, description: The number of versions that are stored on fewer than a majority of the servers}
         committed: {type: integer, description: The highest commit index of any member}
         verdict: {$ref: '#/components/schemas/Verdict'}
         history: {$ref: '#/components/schemas/ClusterHistory'}
-        transfers: {type: array, items: {$ref: '#/components/schemas/Transfer'}, description: At most 5 files that have more than 8 MiB or have taken a second}
-        offeredPlaces: {type: array, items: {$ref: '#/components/schemas/OfferedPlace'}, x-hidden-from-guests: true, description: Places that other members have and this one lacks}
+        transfers: {type: array, items: {$ref: '#/components/schemas/Transfer'}, description: Up to 5 file transfers that are larger than 8 MiB or have been running for a second}
+        offeredPlaces: {type: array, items: {$ref: '#/components/schemas/OfferedPlace'}, x-hidden-from-guests: true, description: 'Directories that were added with `lockstep place` on other members, but not on this member'}
         nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}
     Verdict:
-      description: >-
-        The most urgent finding. `alone`: no node may fail. `behind`, `burst`: changes are under way. `down`: a member
-        does not answer. `first`: the folder is empty. `full`: a disk is. `halted`: deletions are. `holders`: versions
-        are on too few servers. `lost`: no server has the bytes of a file. `minority`: no majority answers. `place`:
-        one has come loose. `stalled`: changes wait while no byte moves. `stuck`: entries cannot be placed. `version`:
-        two members cannot work together. `watch`: inotify does not cover the folder.
-        `older`: a folder was restored to an older state.
+      description: |
+        The most urgent finding about the cluster. `kind` has one of these values:
+
+        - `well`: the cluster is healthy.
+        - `alone`: the cluster has too few voters to tolerate the failure of a node.
+        - `behind`, `burst`: changes are being replicated.
+        - `down`: a member does not respond.
+        - `first`: the folder is empty.
+        - `full`: a disk is full.
+        - `halted`: deletions are halted.
+        - `holders`: some versions are stored on too few servers.
+        - `lost`: no server has the content of a file.
+        - `minority`: the cluster has no quorum.
+        - `older`: a folder was restored to an older state.
+        - `place`: a directory added with `lockstep place` is no longer replicated.
+        - `stalled`: changes are pending, but no data is being transferred.
+        - `stuck`: some entries cannot be written to a folder.
+        - `version`: two members run incompatible versions of Lockstep.
+        - `watch`: inotify does not watch the whole folder.
       type: object
       properties:
         kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, older, place, stalled, stuck, version, watch]}
-        tone: {type: string, enum: [ok, busy, later, now], description: 'Nothing to do; it goes on by itself; act, but it can wait; act now'}
+        tone: {type: string, enum: [ok, busy, later, now], description: '`ok` means that no action is needed. `busy` means that the situation will resolve itself. `later` means that action is needed but can wait. `now` means that you should act immediately'}
         node: {type: [string, 'null']}
         since: {type: [integer, 'null'], description: Milliseconds since 1970}
         title: {type: string}
-        when: {type: [string, 'null'], description: Whether the steps can wait}
+        when: {type: [string, 'null'], description: 'A text that says how urgent the `steps` are'}
         text: {type: string}
         steps: {type: array, items: {$ref: '#/components/schemas/Step'}}
         warning: {type: [string, 'null']}
-        done: {type: [integer, 'null'], description: 'Changes, of `total`'}
+        done: {type: [integer, 'null'], description: 'The number of changes that are finished, out of `total`'}
         total: {type: [integer, 'null']}
-        also: {type: array, items: {type: string}, description: Further findings}
+        also: {type: array, items: {type: string}, description: 'Additional, less urgent findings'}
     Step:
       type: object
       properties:
         text: {type: string}
         command: {type: [string, 'null']}
-        page: {type: [string, 'null'], description: Of the dashboard}
+        page: {type: [string, 'null'], description: The dashboard page for this step}
     Transfer:
       type: object
       properties:
@@ -1713,27 +1750,29 @@ components:
       type: object
       properties:
         node: {type: string}
-        bytes: {type: integer, description: Received so far}
+        bytes: {type: integer, description: The number of bytes received so far}
         bytesPerSecond: {type: [integer, 'null']}
         secondsLeft: {type: [integer, 'null']}
     OfferedPlace:
       type: object
       properties:
         directory: {type: string}
-        name: {type: string, description: In the folder}
+        name: {type: string, description: The name of the directory in the replicated folder}
         nodes: {type: array, items: {type: string}}
     Node:
-      description: 'The fields from `version` on are from its last report, and null before the first one.'
+      description: >-
+        A member of the cluster. `version` and all the fields after it come from the last report of the member, and are
+        null until its first report arrives.
       type: object
       properties:
         node: {type: string}
         address: {type: string}
-        role: {type: [string, 'null'], description: Its role in Raft; null while it does not answer}
+        role: {type: [string, 'null'], description: 'The Raft role of the member, or null while it does not respond'}
         votes: {type: boolean}
         witness: {type: boolean}
         reader: {type: boolean}
-        halted: {type: boolean, description: Its deletions are halted}
-        tone: {type: string, enum: [ok, busy, 'off', later, now], description: 'As in the verdict; `off` does not answer'}
+        halted: {type: boolean, description: Whether the member has halted deletions}
+        tone: {type: string, enum: [ok, busy, 'off', later, now], description: 'The same values as `tone` in the verdict. `off` means that the member does not respond'}
         why: {type: string}
         note: {type: [string, 'null']}
         answers: {type: boolean}
@@ -1741,17 +1780,17 @@ components:
         version: {type: [string, 'null']}
         commit: {type: [string, 'null']}
         started: {type: [integer, 'null'], description: Milliseconds since 1970}
-        applied: {type: [integer, 'null'], description: The last log index in its catalog}
-        placed: {type: [integer, 'null'], description: The last log index in its folder}
-        behind: {type: [integer, 'null'], description: Commits that its folder lacks}
-        pending: {type: [integer, 'null'], description: Its own changes that are not committed}
+        applied: {type: [integer, 'null'], description: The last log index that the member has applied to its catalog}
+        placed: {type: [integer, 'null'], description: The last log index that the member has written to its folder}
+        behind: {type: [integer, 'null'], description: The number of commits that the member has not yet written to its folder}
+        pending: {type: [integer, 'null'], description: The number of local changes on the member that are not committed yet}
         toPlace: {type: [integer, 'null']}
-        placedEntries: {type: [integer, 'null'], description: Since its start}
+        placedEntries: {type: [integer, 'null'], description: The number of entries that the member has written to its folder since it started}
         entries: {type: [integer, 'null']}
         diskBytes: {type: [integer, 'null']}
         freeBytes: {type: [integer, 'null']}
         historyBytes: {type: [integer, 'null']}
-        watching: {type: [string, 'null'], enum: [all, some, null], description: '`some` if only rescans find some changes'}
+        watching: {type: [string, 'null'], enum: [all, some, null], description: '`some` if inotify does not watch the whole folder, so that some changes are found only by rescans'}
         watchedDirectories: {type: [integer, 'null']}
         unsupported: {type: [integer, 'null']}
     Status:
@@ -1768,45 +1807,46 @@ components:
         appliedIndex: {type: integer}
         placedIndex: {type: integer}
         snapshotIndex: {type: integer}
-        pending: {type: integer, description: Changes in this folder that are not committed}
+        pending: {type: integer, description: The number of local changes that are not committed yet}
         pendingPaths: {type: array, items: {type: string}, x-hidden-from-guests: true}
-        isFindingMore: {type: boolean, description: 'Directories are still unread, so `pending` is too low'}
+        isFindingMore: {type: boolean, description: 'True if some directories have not been scanned yet, so that `pending` is too low'}
         toPlace: {type: integer}
         placedEntries: {type: integer}
-        waiting: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: Some pending changes that are held back, x-hidden-from-guests: true}
+        waiting: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: 'Some of the pending changes that are being held back, with the reason for each', x-hidden-from-guests: true}
         unplaceable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
-        noRoom: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that do not fit on a majority}
+        noRoom: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: 'Files that cannot be stored on a majority of the servers, for lack of free space'}
         unreadable: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
-        changing: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that change faster than they can be read}
+        changing: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that change faster than the node can read them}
         unsupported: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
-        ownersUnset: {type: string, x-hidden-from-guests: true, description: Users and groups that cannot be set here}
+        ownersUnset: {type: string, x-hidden-from-guests: true, description: Users and groups that this node cannot set as the owners of files}
         places: {type: array, items: {$ref: '#/components/schemas/Place'}, x-hidden-from-guests: true}
-        loosePlaces: {type: array, items: {$ref: '#/components/schemas/LoosePlace'}, x-hidden-from-guests: true, description: Places that are not replicated}
-        noLeases: {type: [string, 'null'], description: Why the node may miss that a file is open}
-        misfits: {type: array, items: {type: string}, description: Members whose version cannot work with this one}
+        loosePlaces: {type: array, items: {$ref: '#/components/schemas/LoosePlace'}, x-hidden-from-guests: true, description: 'Directories that were added with `lockstep place` and are no longer replicated'}
+        noLeases: {type: [string, 'null'], description: 'The reason why the node cannot use file leases, without which it may not notice that a file is open'}
+        misfits: {type: array, items: {type: string}, description: Members whose Lockstep version is incompatible with the version of this node}
         conflicts: {type: integer}
         entries: {type: integer}
         fileBytes: {type: integer}
         watch: {type: string, enum: [ok, degraded]}
         watchReason: {type: [string, 'null'], x-hidden-from-guests: true}
         watchedDirectories: {type: integer}
-        deletionsHalted: {type: [string, 'null'], x-hidden-from-guests: true, description: The reason}
-        missing: {type: integer, description: Entries because of which deletions are halted}
-        olderFolder: {type: boolean, description: 'The folder was restored to an older state, and no change in it is proposed'}
+        deletionsHalted: {type: [string, 'null'], x-hidden-from-guests: true, description: 'The reason why deletions are halted, or null if they are not halted'}
+        missing: {type: integer, description: The number of missing entries that caused deletions to be halted}
+        olderFolder: {type: boolean, description: True if the folder was restored to an older state. Local changes are then not replicated}
         hasQuorum: {type: boolean}
-        inSync: {type: boolean, description: 'Folder and catalog agree at `placedIndex`'}
+        inSync: {type: boolean, description: 'True if the folder matches the catalog at `placedIndex`'}
         catchingUp:
           type: [object, 'null']
-          description: Null once the folder has the files that were committed when the node started
+          description: >-
+            The progress of catching up. Null once the folder has all files that were committed before the node started
           properties:
-            files: {type: integer, description: 'Files, directories and links in the folder'}
-            filesTotal: {type: integer, description: Grows while the node reads the log}
+            files: {type: integer, description: 'The number of files, directories and symlinks that are already in the folder'}
+            filesTotal: {type: integer, description: 'The expected total, which increases while the node is still reading the log'}
             bytes: {type: integer}
             bytesTotal: {type: integer}
-            secondsLeft: {type: [integer, 'null'], description: Estimated from the last 30 seconds}
+            secondsLeft: {type: [integer, 'null'], description: 'The remaining time, estimated from the progress in the last 30 seconds'}
         folder: {type: string}
-        diskBytes: {type: integer, description: '-1 if unknown'}
-        freeBytes: {type: integer, description: '-1 if unknown'}
+        diskBytes: {type: integer, description: 'The size of the disk, or -1 if unknown'}
+        freeBytes: {type: integer, description: 'The free space on the disk, or -1 if unknown'}
         historyBytes: {type: integer}
         history: {$ref: '#/components/schemas/NodeHistory'}
         holders: {$ref: '#/components/schemas/Holders'}
@@ -1815,12 +1855,12 @@ components:
         receiving: {type: array, items: {$ref: '#/components/schemas/Incoming'}}
         peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         selfCheck: {$ref: '#/components/schemas/SelfCheck'}
-        builds: {type: array, items: {$ref: '#/components/schemas/Build'}, description: 'By the last report of each member; `/v1/cluster` asks for new ones'}
+        builds: {type: array, items: {$ref: '#/components/schemas/Build'}, description: 'The Lockstep version of each member, according to its last report. A request to `/v1/cluster` refreshes the reports'}
     Place:
       type: object
       properties:
         directory: {type: string}
-        name: {type: string, description: In the folder}
+        name: {type: string, description: The name of the directory in the replicated folder}
     LoosePlace:
       type: object
       properties:
@@ -1829,19 +1869,19 @@ components:
     Holders:
       type: object
       properties:
-        tooFew: {type: integer, description: Versions that this server lacks and less than a majority holds. Each counts on one server}
-        isLasting: {type: boolean, description: That number has not fallen for a minute}
-        isCounting: {type: boolean, description: The count is not complete}
-        none: {type: integer, description: Files whose bytes no voter has}
+        tooFew: {type: integer, description: The number of versions that this server lacks and that fewer than a majority of the servers store. Each version is counted on only one server}
+        isLasting: {type: boolean, description: 'True if `tooFew` has not decreased for a minute'}
+        isCounting: {type: boolean, description: True while the node is still counting}
+        none: {type: integer, description: The number of files whose content no voter has}
     Undone:
-      description: 'The changes that a reader has undone, and their copies.'
+      description: 'The local changes that a reader has reverted, and the copies that it has saved of them.'
       type: object
       properties:
-        changes: {type: integer, description: Since its start}
+        changes: {type: integer, description: The number of changes that the reader has reverted since it started}
         lastWritten: {type: [string, 'null'], x-hidden-from-guests: true}
         files: {type: integer}
         bytes: {type: integer}
-        unsent: {type: integer, description: Versions that are not in the history yet}
+        unsent: {type: integer, description: The number of reverted versions that are not recorded in the history yet}
         isLarge: {type: boolean}
         directory: {type: string}
     Incoming:
@@ -1854,7 +1894,8 @@ components:
         from: {type: string}
         bytesPerSecond: {type: integer}
     Peer:
-      description: Only the leader knows the numbers; elsewhere they are -1.
+      description: >-
+        The replication state of another member. Only the leader knows these numbers. Other nodes report -1.
       type: object
       properties:
         node: {type: string}
@@ -1866,10 +1907,10 @@ components:
       type: object
       properties:
         isOn: {type: boolean}
-        finishedMillis: {type: integer, description: 'When everything was last read, since 1970; 0 if never'}
+        finishedMillis: {type: integer, description: 'The time when the last complete scrub finished, in milliseconds since 1970, or 0 if none has finished'}
         filesLeft: {type: integer}
-        repaired: {type: integer, description: Since the start}
-        differences: {type: array, items: {type: string}, x-hidden-from-guests: true, description: Not repaired}
+        repaired: {type: integer, description: The number of files that were repaired since the node started}
+        differences: {type: array, items: {type: string}, x-hidden-from-guests: true, description: The differences that could not be repaired}
     Build:
       type: object
       properties:
@@ -1886,16 +1927,16 @@ components:
         part: {type: string}
         files: {type: integer}
         bytes: {type: integer}
-        bound: {type: string, description: In words}
+        bound: {type: string, description: A text that describes the size limit of this part}
     Tree:
       type: object
       properties:
         node: {type: string}
         index: {type: integer}
-        catalogDigest: {type: string, description: Equal on all nodes at one index}
+        catalogDigest: {type: string, description: This digest is the same on all nodes at the same log index}
         folderDigest: {type: string, description: 'Equal to `catalogDigest` once the folder has caught up'}
         entries: {type: integer}
-        differences: {type: array, items: {type: string}, description: The first paths at which the two differ}
+        differences: {type: array, items: {type: string}, description: The first paths at which the folder differs from the catalog}
     Trace:
       type: object
       properties:
@@ -1917,8 +1958,8 @@ components:
       properties:
         node: {type: string}
         state: {type: string, enum: [there, not there, older version, ignored, not replicated, not committed, not placed, unknown]}
-        cause: {type: string, description: Empty if the state says it all, x-hidden-from-guests: true}
-        advice: {type: string, description: What to do; empty if nothing is to be done}
+        cause: {type: string, description: The cause of the state. Empty if the state needs no explanation, x-hidden-from-guests: true}
+        advice: {type: string, description: What to do. Empty if no action is needed}
     Folders:
       type: object
       properties:
@@ -1928,17 +1969,17 @@ components:
       properties:
         folder: {type: string}
         url: {type: string}
-        isOwn: {type: boolean, description: The one that answers}
+        isOwn: {type: boolean, description: True for the folder whose node handled this request}
     Members:
       type: object
       properties:
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
-        hasJoined: {type: boolean, description: Whether the node that answers has finished joining}
+        hasJoined: {type: boolean, description: Whether the node that handled this request has finished joining the cluster}
     Member:
       type: object
       properties:
         node: {type: string}
-        store: {type: string, description: The digest of its key}
+        store: {type: string, description: The digest of the key of the member}
         address: {type: string}
         votes: {type: boolean}
         witness: {type: boolean}
@@ -1950,11 +1991,11 @@ components:
       required: [node]
       properties:
         node: {type: string}
-        force: {type: boolean, description: Goes on although the majority or a last copy is lost}
+        force: {type: boolean, description: Proceeds even if the quorum or the last copy of a file would be lost}
     Renewal:
       type: object
       properties:
-        store: {type: string, description: The id of this node from then on}
+        store: {type: string, description: The ID that this node will have with its new key}
     Address:
       type: object
       required: [node, address]
@@ -1974,17 +2015,17 @@ components:
       type: object
       properties:
         node: {type: string}
-        passes: {type: string, enum: [all, small, nothing], description: '`small` if large packets are lost'}
+        passes: {type: string, enum: [all, small, nothing], description: 'Which packets get through the link. `small` means that large packets are lost'}
         roundTripMicros: {type: [integer, 'null']}
         isFar: {type: boolean}
-        sendRate: {type: [integer, 'null'], description: Bytes a second}
-        receiveRate: {type: [integer, 'null'], description: Bytes a second}
+        sendRate: {type: [integer, 'null'], description: Bytes per second}
+        receiveRate: {type: [integer, 'null'], description: Bytes per second}
     Verify:
       type: object
       properties:
-        deep: {type: boolean, description: Every node reads all its files}
-        continue: {type: boolean, description: Waits for the reading that is under way}
-        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait for changes that are under way, an hour at most. Comparing a large folder takes additional time'}
+        deep: {type: boolean, description: Makes every node also read all its files and verify their digests}
+        continue: {type: boolean, description: Waits for the deep verification that is already in progress}
+        timeoutMillis: {type: integer, default: 30000, description: 'How long to wait for pending changes, in milliseconds. The maximum is one hour. Comparing a large folder takes additional time'}
     Verification:
       type: object
       properties:
@@ -2002,7 +2043,7 @@ components:
         bytes: {type: integer}
         damaged: {type: array, items: {$ref: '#/components/schemas/Problem'}}
         unreadable: {type: array, items: {$ref: '#/components/schemas/Problem'}}
-        good: {type: boolean, description: Every file that was read is correct now}
+        good: {type: boolean, description: True if every file that was read is intact or has been repaired}
     Owners:
       type: object
       properties:
@@ -2010,14 +2051,14 @@ components:
     UseNumbers:
       type: object
       properties:
-        convert: {type: boolean, description: Also gives older entries the numbers that they have on this server}
+        convert: {type: boolean, description: Also converts the owners of existing entries to the numeric IDs that they have on this server}
     NumbersUsed:
       type: object
       properties:
         done: {type: boolean}
         changed: {type: boolean}
-        converted: {type: integer, description: Only after a conversion}
-        left: {type: integer, description: Only after a conversion}
+        converted: {type: integer, description: 'The number of entries that were converted. Present only with `convert`'}
+        left: {type: integer, description: 'The number of entries that were not converted. Present only with `convert`'}
     Reloaded:
       type: object
       properties:
@@ -2026,14 +2067,14 @@ components:
     FailingHooks:
       type: object
       properties:
-        failing: {type: array, items: {type: string}, description: Their names}
+        failing: {type: array, items: {type: string}, description: The names of the failing hooks}
     Me:
       type: object
       properties:
         name: {type: string}
         role: {type: string, enum: [guest, read, write, admin]}
         mayAdd: {type: boolean}
-        readOnly: {type: [string, 'null'], description: Why this node takes no changes}
+        readOnly: {type: [string, 'null'], description: 'The reason why this node does not accept changes, or null if it accepts them'}
     Credentials:
       type: object
       properties:
@@ -2049,7 +2090,7 @@ components:
       properties:
         name: {type: string, description: 'Up to 64 letters, digits, dots, hyphens and underscores'}
         role: {type: string, enum: [read, write, admin]}
-        secret: {type: string, description: 'One that another folder has made, instead of a new one'}
+        secret: {type: string, description: 'An existing secret that was created for another folder, to be used instead of a new secret'}
     Revocation:
       type: object
       required: [name]
@@ -2060,4 +2101,4 @@ components:
       required: [role]
       properties:
         role: {type: string, enum: [read, write, admin]}
-        name: {type: string, description: 'Of the person, for the journal'}
+        name: {type: string, description: 'The name of the person, which is shown in the journal'}
