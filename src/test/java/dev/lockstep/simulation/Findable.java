@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -60,7 +61,7 @@ final class Findable {
     }
 
     private boolean holds(ContentStore store, Digest digest) {
-        try (OpenContent open = store.open(digest)) {
+        try (OpenContent open = store.open(digest, ContentCheck.STORED_FILES)) {
             return open != null
                     && simulation
                             .ledger()

@@ -17,17 +17,14 @@ import dev.lockstep.disk.content.space.RefusedContents;
 import dev.lockstep.disk.content.space.Reservations;
 import dev.lockstep.disk.content.space.Room;
 import dev.lockstep.disk.folder.FileHandle;
-import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.index.FolderIndex;
-import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +34,6 @@ public final class ContentStore {
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
     private final FolderRoot state;
-    private final RelativePath staged;
     private final KeptFiles files;
     private final FolderContents inFolder;
     private final InlineContents inline = new InlineContents();
@@ -53,7 +49,7 @@ public final class ContentStore {
     private final UnheldContents lost = new UnheldContents();
 
     private final CopyLeases leases = new CopyLeases();
-    private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
+    private final StagedContents staged;
 
     /// @param state the state directory, with [#STAGED] and [#HISTORY] in it
     /// @param folder on the same file system as `state`
@@ -72,12 +68,12 @@ public final class ContentStore {
         this.state = state;
         this.reservations = new Reservations(state);
         this.refused = new RefusedContents(clock);
-        this.staged = staged;
         this.inFolder = new FolderContents(folder, index, inline);
         this.partialDownloads = new PartialDownloads(state, staged);
         this.files = new KeptFiles(state, staged, history, partialDownloads);
         this.prefixes = new Prefixes(state, history);
         this.old = new OldContents(state, history, prefixes, clock);
+        this.staged = new StagedContents(state, staged, files, inFolder, old, leases);
         this.growing = new GrowingCopies(state, folder, index, prefixes, reservations, () -> files.partPath("growing"));
         this.erasable = new ErasableContents(
                 this, new Location(state, staged, false), new Location(state, history, false), folder, prefixes);
@@ -90,6 +86,10 @@ public final class ContentStore {
     /// Contents from the log that may not be on disk yet.
     public InlineContents inline() {
         return inline;
+    }
+
+    public StagedContents staged() {
+        return staged;
     }
 
     public KeptFiles files() {
@@ -144,32 +144,9 @@ public final class ContentStore {
 
     // --- staged ---
 
-    public boolean hasStaged(Digest digest) throws IOException {
-        return files.verifyOrRemove(files.stagedPath(digest), digest);
-    }
-
-    /// Whether a content is staged and durable. It may have got its name just now, from a thread that has yet to
-    /// sync the directory.
-    public boolean syncIfStaged(Digest digest) throws IOException {
-        leases.renew(digest);
-        if (!hasStaged(digest)) {
-            return false;
-        }
-        try (FileHandle file = state.openRead(files.stagedPath(digest))) {
-            file.datasync();
-            state.fsyncDirectory(staged);
-            return true;
-        } catch (FolderException failure) {
-            if (failure.errno() == Errno.NOT_FOUND) {
-                return false;
-            }
-            throw failure;
-        }
-    }
-
     /// Stages small bytes; durable after the next sync of the file system.
     public void stage(Digest digest, Bytes content) throws IOException {
-        if (hasStaged(digest)) {
+        if (staged.has(digest)) {
             return;
         }
         RelativePath part = writePart(digest, content);
@@ -302,7 +279,7 @@ public final class ContentStore {
     ///
     /// @throws IOException if this node does not have the content
     public void stagePrivately(Content.File content) throws IOException {
-        if (syncIfStaged(content.digest())) {
+        if (staged.syncIfPresent(content.digest())) {
             return;
         }
         try (Receiver receiver = receiveOwn(content)) {
@@ -316,7 +293,7 @@ public final class ContentStore {
     /// Stages a content of this node by [GrowingCopies#stage].
     public boolean stageGrown(Content.File content, RelativePath path) {
         return growing.stage(content, path, (from, to, sink) -> {
-            try (OpenContent source = openToCompare(content.digest())) {
+            try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
                 if (source == null) {
                     throw new IOException("content is not on this node: " + content.digest());
                 }
@@ -329,7 +306,7 @@ public final class ContentStore {
     ///
     /// @return null if this node does not have the content
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
-        try (OpenContent source = openToCompare(content.digest())) {
+        try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
             if (source == null) {
                 return null;
             }
@@ -344,59 +321,6 @@ public final class ContentStore {
                     receiver.close();
                 }
             }
-        }
-    }
-
-    /// Moves a staged content to a free name in the state directory.
-    ///
-    /// @return false if the content is not staged
-    public boolean takeStaged(Digest digest, RelativePath target) throws IOException {
-        if (!hasStaged(digest)) {
-            return false;
-        }
-        try {
-            state.rename(files.stagedPath(digest), state, target, RenameMode.REPLACE);
-            return true;
-        } catch (FolderException failure) {
-            if (failure.errno() == Errno.NOT_FOUND) {
-                return false;
-            }
-            throw failure;
-        }
-    }
-
-    /// Moves a file of the state directory, which must hold this content, to the staged contents.
-    public void restage(Digest digest, RelativePath source) throws IOException {
-        state.chmod(source, 0600);
-        state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
-    }
-
-    /// Records that a staged content was copied to another disk. The staged file must stay until the copy is
-    /// durable, because the cluster counts on it.
-    public void markCopied(Digest digest) {
-        copied.add(digest);
-    }
-
-    /// The contents passed to [#markCopied] since the last call.
-    public Set<Digest> takeCopied() {
-        Set<Digest> taken = Set.copyOf(copied);
-        copied.removeAll(taken);
-        return taken;
-    }
-
-    public void dropStaged(Digest digest) throws IOException {
-        state.unlinkIfThere(files.stagedPath(digest));
-    }
-
-    /// Removes a staged copy if the folder holds the content; otherwise moves it to history.
-    public void settle(Digest digest) throws IOException {
-        if (state.stat(files.stagedPath(digest)) == null) {
-            return;
-        }
-        if (inFolder.has(digest)) {
-            dropStaged(digest);
-        } else {
-            stagedToHistory(digest);
         }
     }
 
@@ -426,21 +350,6 @@ public final class ContentStore {
         }
     }
 
-    /// Moves a content that was never placed from staging to history. Does nothing if it is not staged.
-    public void stagedToHistory(Digest digest) throws IOException {
-        if (state.stat(files.stagedPath(digest)) == null) {
-            return;
-        }
-        old.markUnplaced(digest);
-        try {
-            state.rename(files.stagedPath(digest), state, files.historyPath(digest), RenameMode.REPLACE);
-        } catch (FolderException failure) {
-            if (failure.errno() != Errno.NOT_FOUND) {
-                throw failure;
-            }
-        }
-    }
-
     /// Verifies an old content again. A damaged one is removed; [KeptFiles#takeLost] returns it.
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
@@ -458,11 +367,56 @@ public final class ContentStore {
 
     // --- reading ---
 
-    /// Opens a content from any place on this node.
+    /// Finds a content by file names and stat data alone, without reading any file. Reverted copies are not searched.
+    public Optional<ContentLocation> locate(Digest digest) throws IOException {
+        return inline.get(digest) != null ? Optional.of(ContentLocation.MEMORY) : locateOnDisk(digest);
+    }
+
+    /// Whether [#locate] would find the content even if it were not in memory.
+    public boolean isOnDisk(Digest digest) throws IOException {
+        return locateOnDisk(digest).isPresent();
+    }
+
+    private Optional<ContentLocation> locateOnDisk(Digest digest) throws IOException {
+        // A content can move between two of these checks, so they follow the direction in which it moves.
+        if (inFolder.has(digest)) {
+            return Optional.of(ContentLocation.FOLDER);
+        }
+        if (state.stat(files.stagedPath(digest)) != null) {
+            return Optional.of(ContentLocation.STAGED);
+        }
+        if (state.stat(files.historyPath(digest)) != null) {
+            return Optional.of(ContentLocation.HISTORY);
+        }
+        return prefixes.has(digest) ? Optional.of(ContentLocation.HISTORY_PREFIX) : Optional.empty();
+    }
+
+    /// Opens a content, wherever this node has it.
     ///
-    /// @return null if this node does not have it
-    public @Nullable OpenContent open(Digest digest) throws IOException {
-        return open(digest, files::verifyOrRemove);
+    /// @return null if this node does not have the content, or if the check finds it damaged
+    public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
+        return switch (check) {
+            case NONE -> openFirst(digest, (path, _) -> state.stat(path) != null);
+            case STORED_FILES -> openFirst(digest, files::verifyOrRemove);
+            case BY_CALLER -> openPossiblyGrown(digest);
+            case ALL_BYTES -> openHashed(digest);
+        };
+    }
+
+    private @Nullable OpenContent openHashed(Digest digest) throws IOException {
+        OpenContent open = open(digest, ContentCheck.STORED_FILES);
+        if (open == null) {
+            return null;
+        }
+        boolean isRight = false;
+        try {
+            isRight = open.digest().equals(digest);
+            return isRight ? open : null;
+        } finally {
+            if (!isRight) {
+                open.close();
+            }
+        }
     }
 
     /// Use this to open many contents in the order of their entries.
@@ -470,18 +424,12 @@ public final class ContentStore {
         return inFolder.neighbours(this);
     }
 
-    /// Like [#open], but does not verify staged and historic files, which can take minutes. The caller must compare
-    /// the digest of the bytes it relies on.
-    public @Nullable OpenContent openUnverified(Digest digest) throws IOException {
-        return open(digest, (path, _) -> state.stat(path) != null);
-    }
-
     @FunctionalInterface
-    private interface Check {
+    private interface StoredFileCheck {
         boolean isPassed(RelativePath path, Digest digest) throws IOException;
     }
 
-    private @Nullable OpenContent open(Digest digest, Check check) throws IOException {
+    private @Nullable OpenContent openFirst(Digest digest, StoredFileCheck check) throws IOException {
         Bytes small = inline.get(digest);
         if (small != null) {
             return new OpenBytes(digest, small);
@@ -497,30 +445,19 @@ public final class ContentStore {
         return found == null ? undone.open(digest) : found;
     }
 
-    /// Like [#open], but also opens a proposed file that has grown since, as log files do: it still begins with
-    /// the content. The caller must compare the digest of the bytes it reads.
-    public @Nullable OpenContent openToCompare(Digest digest) throws IOException {
+    private @Nullable OpenContent openPossiblyGrown(Digest digest) throws IOException {
         // A staged copy cannot change while it is read. That is worth a lookup only for a long read.
-        boolean isStagedPreferred = inFolder.proposedBytes(digest) > Staging.PROMPT_BYTES_MAX && hasStaged(digest);
+        boolean isStagedPreferred = inFolder.proposedBytes(digest) > Staging.PROMPT_BYTES_MAX && staged.has(digest);
         OpenContent proposed = isStagedPreferred ? null : inFolder.openProposed(digest);
-        OpenContent open = proposed == null ? open(digest) : proposed;
+        OpenContent open = proposed == null ? open(digest, ContentCheck.STORED_FILES) : proposed;
         return open == null ? inFolder.openGrown(digest) : open instanceof OpenFile found ? found.growing() : open;
-    }
-
-    /// Whether this node has a content on disk. Compares sizes and times, and reads no file.
-    public boolean stands(Digest digest) throws IOException {
-        // In the order in which a content moves, because it may move between two checks.
-        return inFolder.has(digest)
-                || state.stat(files.stagedPath(digest)) != null
-                || state.stat(files.historyPath(digest)) != null
-                || prefixes.has(digest);
     }
 
     /// Whether [#open] finds the content. Most questions are about old contents.
     public boolean has(Digest digest) throws IOException {
         if (inline.get(digest) != null
                 || files.verifyOrRemove(files.historyPath(digest), digest)
-                || hasStaged(digest)
+                || staged.has(digest)
                 || inFolder.has(digest)
                 || prefixes.has(digest)) {
             return true;
@@ -531,25 +468,6 @@ public final class ContentStore {
         }
     }
 
-    /// Like [#open], but reads and verifies the whole content first.
-    ///
-    /// @return null if the content is missing or damaged
-    public @Nullable OpenContent openVerified(Content.File content) throws IOException {
-        OpenContent open = open(content.digest());
-        if (open == null) {
-            return null;
-        }
-        boolean isRight = false;
-        try {
-            isRight = open.sizeBytes() == content.sizeBytes() && open.digest().equals(content.digest());
-            return isRight ? open : null;
-        } finally {
-            if (!isRight) {
-                open.close();
-            }
-        }
-    }
-
     /// Opens a content for a client, who gets an error before its last byte if the file turns out to be another one.
     ///
     /// @param path     of a file in the folder that may have grown from the content
@@ -557,7 +475,7 @@ public final class ContentStore {
     /// @return null if the content is missing or damaged
     public @Nullable OpenContent openToSend(Content.File content, RelativePath path, boolean verifies)
             throws IOException {
-        OpenContent open = verifies ? open(content.digest()) : openUnverified(content.digest());
+        OpenContent open = open(content.digest(), verifies ? ContentCheck.STORED_FILES : ContentCheck.NONE);
         OpenContent own = open instanceof OpenFile file ? file.toSend(content, verifies) : open;
         own = own instanceof JoinedContent joined ? joined.verified(content) : own;
         return own == null ? inFolder.openBeginning(path, content) : own;
@@ -567,7 +485,7 @@ public final class ContentStore {
     ///
     /// @return false if the content is missing or damaged
     public boolean copyTo(Content.File content, FileHandle target) throws IOException {
-        try (OpenContent source = open(content.digest())) {
+        try (OpenContent source = open(content.digest(), ContentCheck.STORED_FILES)) {
             if (source == null || source.sizeBytes() != content.sizeBytes()) {
                 return false;
             }

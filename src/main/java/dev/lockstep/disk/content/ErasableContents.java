@@ -62,7 +62,7 @@ public final class ErasableContents {
     public void erase(Digest digest) throws IOException {
         store.inline().erase(digest);
         store.partialDownloads().drop(digest);
-        store.dropStaged(digest);
+        store.staged().drop(digest);
         history.root().unlinkIfThere(store.files().historyPath(digest));
         prefixes.unlink(digest);
     }

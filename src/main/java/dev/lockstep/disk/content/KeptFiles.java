@@ -57,7 +57,7 @@ public final class KeptFiles {
         checked.remove(digest);
     }
 
-    /// Whether a staged content was verified since its last change, so that [ContentStore#takeStaged] need not read it.
+    /// Whether a staged content was verified since its last change, so that [StagedContents#take] need not read it.
     boolean isStagedAndRead(Digest digest) throws IOException {
         Stamp stamp = state.stat(stagedPath(digest));
         return stamp != null && checked.contains(digest, stamp);

@@ -39,7 +39,7 @@ public final class NeighbouringFiles {
         }
         IndexRecord record = ahead.get(digest);
         OpenContent open = record == null ? null : store.inFolder().openHeld(record);
-        return open == null ? store.open(digest) : open;
+        return open == null ? store.open(digest, ContentCheck.STORED_FILES) : open;
     }
 
     private void readAhead(EntryId first) {

@@ -192,7 +192,7 @@ public final class Staging {
         if (inline == null
                 && isBeside
                 && (!isLarge || contents.files().isStagedAndRead(file.digest()))
-                && contents.takeStaged(file.digest(), at.path())) {
+                && contents.staged().take(file.digest(), at.path())) {
             return adopt(entry, at, isExchanged, like);
         }
         boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
@@ -208,7 +208,7 @@ public final class Staging {
                 return null;
             }
             copy.root().rename(copy.path(), at.root(), at.path(), RenameMode.REPLACE);
-            contents.markCopied(file.digest());
+            contents.staged().markCopied(file.digest());
             return new Staged(at, give(entry, at, like), false);
         }
         if (inline == null && !contents.has(file.digest())) {
@@ -225,7 +225,7 @@ public final class Staging {
             FailPoint.STAGING_NAMED.pass();
         }
         if (!isBeside && inline == null) {
-            contents.markCopied(file.digest());
+            contents.staged().markCopied(file.digest());
         }
         return stamp == null ? null : new Staged(at, stamp, false);
     }
@@ -372,7 +372,7 @@ public final class Staging {
             staged.open().close();
         }
         if (content instanceof Content.File file && staged.isTaken()) {
-            contents.restage(file.digest(), staged.at().path());
+            contents.staged().restage(file.digest(), staged.at().path());
         } else {
             staged.at().root().unlink(staged.at().path());
         }

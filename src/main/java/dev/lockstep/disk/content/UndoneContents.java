@@ -36,7 +36,7 @@ public final class UndoneContents {
             return displaced;
         }
         Content.File base = copy.base();
-        return base == null || store.stands(base.digest()) ? null : base;
+        return base == null || store.isOnDisk(base.digest()) ? null : base;
     }
 
     /// @return null if the copy or its base is missing; not verified
@@ -53,7 +53,7 @@ public final class UndoneContents {
         }
         OpenContent base = null;
         try {
-            base = store.openUnverified(copy.base().digest());
+            base = store.open(copy.base().digest(), ContentCheck.NONE);
             return base == null ? null : new JoinedContent(base, own);
         } finally {
             if (base == null) {

@@ -159,7 +159,7 @@ public final class UndoneUse {
                 } else if (base != null
                         && lacking.size() < BASES_MAX
                         && isWanted.test(base)
-                        && !store.stands(base.digest())) {
+                        && !store.isOnDisk(base.digest())) {
                     lacking.add(base);
                 }
             }

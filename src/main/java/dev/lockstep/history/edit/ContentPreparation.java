@@ -56,7 +56,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         List<Content.File> group = new ArrayList<>();
         long bytes = 0;
         for (Content.File file : files) {
-            if (file.sizeBytes() > Limits.INLINE_BYTES_MAX || edits.store().stands(file.digest())) {
+            if (file.sizeBytes() > Limits.INLINE_BYTES_MAX || edits.store().isOnDisk(file.digest())) {
                 continue;
             }
             if (group.size() == PeerContents.TOGETHER_MAX

@@ -218,7 +218,7 @@ public final class Edits {
             }
             return true;
         } catch (IOException | TimeoutException unheard) {
-            store.stagedToHistory(file.digest());
+            store.staged().moveToHistory(file.digest());
             return false;
         }
     }

@@ -73,7 +73,7 @@ public final class FileWriter {
         } while (result instanceof WriteResult.Stale && expected.renew());
 
         if (received.inline().isEmpty() && !(result instanceof WriteResult.Done)) {
-            store.settle(received.file().digest());
+            store.staged().settle(received.file().digest());
         }
         return result;
     }

@@ -25,7 +25,7 @@ public record KeptContents(ContentStore store, ContentSearch search) implements 
 
     private boolean isHere(Digest content) {
         try {
-            return store.stands(content) || store.inline().get(content) != null;
+            return store.locate(content).isPresent();
         } catch (IOException unreadable) {
             return false;
         }

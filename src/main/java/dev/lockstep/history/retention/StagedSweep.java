@@ -145,7 +145,7 @@ public final class StagedSweep {
         // A reader's copies do not count towards a quorum.
         if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
             for (Digest content : unneeded) {
-                leases.end(content, () -> store.stagedToHistory(content));
+                leases.end(content, () -> store.staged().moveToHistory(content));
             }
         } else {
             unfenced.stream().filter(silent::contains).forEach(this::revoke);

@@ -74,7 +74,7 @@ public final class WitnessStore implements Room.Maker {
         for (Digest content : kept) {
             int count = claimed.contains(content) ? 0 : rounds.getOrDefault(content, 0) + step;
             if (count > ROUNDS_MAX || (now.contains(content) && everywhere.contains(content))) {
-                store.dropStaged(content);
+                store.staged().drop(content);
                 store.old().remove(content);
             } else {
                 next.put(content, count);

@@ -243,7 +243,7 @@ public final class Rewinder {
         private void check() throws IOException {
             List<Needed> elsewhere = new ArrayList<>();
             for (Needed one : needed) {
-                if (!store.stands(one.content().digest())) {
+                if (!store.isOnDisk(one.content().digest())) {
                     elsewhere.add(one);
                 }
             }

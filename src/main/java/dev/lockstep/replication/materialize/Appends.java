@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.GrowingCopies;
 import dev.lockstep.disk.content.Staging;
@@ -101,7 +102,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
 
     /// Also copies the shorter content to the history.
     private GrowingCopies.@Nullable Tail smallTail(Content.File from, Content.File to) throws IOException {
-        try (OpenContent open = contents.open(to.digest())) {
+        try (OpenContent open = contents.open(to.digest(), ContentCheck.STORED_FILES)) {
             Bytes bytes = open == null || !open.beginsWith(from) ? null : open.first(to.sizeBytes());
             if (bytes == null || !Digest.of(bytes).equals(to.digest())) {
                 return null;
@@ -151,7 +152,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
         index.put(after.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
         observation.settle(after.inode());
-        contents.markCopied(((Content.File) after.content()).digest());
+        contents.staged().markCopied(((Content.File) after.content()).digest());
         return true;
     }
 
@@ -185,7 +186,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     }
 
     private boolean begins(Content.File longer, Content.File found) throws IOException {
-        try (OpenContent open = contents.openUnverified(longer.digest())) {
+        try (OpenContent open = contents.open(longer.digest(), ContentCheck.NONE)) {
             return longer.equals(found) || (open != null && open.beginsWith(found));
         }
     }

@@ -80,7 +80,7 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
 
     /// Like [#keep], but deletes the file if this node has its content elsewhere: in most cases the entry has it.
     void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
-        if (content instanceof Content.File old && contents.stands(old.digest())) {
+        if (content instanceof Content.File old && contents.isOnDisk(old.digest())) {
             file.root().unlink(file.path());
         } else {
             keep(content, file, stamp);

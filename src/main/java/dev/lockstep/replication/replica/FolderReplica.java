@@ -16,25 +16,33 @@ import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.TakenOut;
+import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.ClusterLink;
 import dev.lockstep.replication.replica.core.ControlLoop;
 import dev.lockstep.replication.replica.core.FolderStores;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
+import dev.lockstep.replication.replica.inbound.NeededContents;
+import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.replica.inbound.PlacingOrder;
+import dev.lockstep.replication.replica.inbound.StepOutcomes;
 import dev.lockstep.replication.replica.inbound.Steps;
+import dev.lockstep.replication.replica.outbound.ContentCopies;
 import dev.lockstep.replication.replica.outbound.LocalChangePolicy;
+import dev.lockstep.replication.replica.outbound.LocalChanges;
 import dev.lockstep.replication.replica.outbound.OlderDisks;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.OwnerSwitch;
+import dev.lockstep.replication.replica.outbound.ProposalChecks;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
+import dev.lockstep.replication.replica.outbound.ProposedContents;
 import dev.lockstep.replication.replica.outbound.Requested;
 import dev.lockstep.replication.replica.outbound.UndoneLines;
 import dev.lockstep.replication.replica.recovery.AfterPowerLoss;
@@ -86,10 +94,14 @@ public final class FolderReplica implements AutoCloseable {
     private final ControlLoop loop;
     private final Background background;
     private final FirstTurn first = new FirstTurn(this::begin);
-    private final SharedState shared;
+    private final FolderStores stores;
+    private final ClusterLink cluster;
+    private final StageTimes times;
+    private final FolderTrees trees;
+    private final Scans scans;
     private final Upkeep upkeep;
     private final Proposing proposing;
-    private final Steps steps;
+    private final Placing placing;
     private final BacklogWindow window;
     private final Scanning scanning;
     private final LocalBarriers barriers;
@@ -149,12 +161,17 @@ public final class FolderReplica implements AutoCloseable {
             ProposalGate gate,
             CommitIntake intake) {}
 
+    /// The parts that write committed changes to the folder.
+    private record Placing(Steps steps, PlacementProblems problems) {}
+
     public FolderReplica(
             FolderStores stores, ClusterLink cluster, Scheduling scheduling, Watching watching, Thresholds thresholds) {
         LongSupplier clock = scheduling.clock();
         this.scheduling = scheduling;
         this.watching = watching;
-        StageTimes times = new StageTimes(clock);
+        this.stores = stores;
+        this.cluster = cluster;
+        this.times = new StageTimes(clock);
         this.loop = times.longestTask().measured(scheduling.loops(), this::takeTurn, scheduling.failed());
         this.background = new Background(scheduling.workers(), loop);
 
@@ -162,48 +179,68 @@ public final class FolderReplica implements AutoCloseable {
         Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers);
         HeapBounds bounds = new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesMax());
         ObservedFolder disk = ObservedFolder.of(stores.root(), stores.index(), owners, dirty, bounds);
-        Detection detection = detection(disk, stores.staged(), times);
+        Detection detection = detection(disk);
+        this.scans = detection.scans();
         Backlog backlog = new Backlog(stores.catalog(), stores.index(), disk.observation(), dirty, clock);
-
-        this.shared = new SharedState(
-                stores, cluster, disk, detection.scans(), backlog, new AgreedPaths(stores, disk.rules()), times);
+        this.trees = new FolderTrees(stores.catalog(), new AgreedPaths(stores, disk.rules()), disk, backlog);
 
         StepRetries retries = new StepRetries(clock);
         this.upkeep = upkeep(detection.proof(), dirty, thresholds.rescanEvery());
         this.proposing = proposing(detection, retries);
-        this.steps = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
+        this.placing = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
 
-        this.window = new BacklogWindow(shared, steps, upkeep.rescans()::isFirstScanDone);
+        Steps steps = placing.steps();
+        PlacementProblems problems = placing.problems();
+        this.window = new BacklogWindow(trees, steps, problems, upkeep.rescans()::isFirstScanDone);
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
         SubtreeFiles subtrees = new SubtreeFiles(
-                stores.catalog(), stores.index(), disk.observation(), shared.locations(), disk.undecided(), backlog);
-        this.scanning = new Scanning(detection.hints(), shared, proposals, gate, first, upkeep.recovery());
-        this.barriers = new LocalBarriers(detection.scans(), subtrees, proposals, disk.guard(), steps);
-        this.repairs = new Repairs(shared, upkeep.rescans(), proposing.older(), background);
-        this.paths = new PathStates(shared, gate, steps);
-        this.turn = List.of(
-                new OwnerSwitch(owners, stores.index(), disk.observation()),
-                scanning,
-                upkeep.recovery(),
-                upkeep.rescans(),
-                proposing.older(),
-                gate,
-                new Planning(shared, proposing.intake(), upkeep.recovery(), proposals, gate, steps, clock),
-                window,
-                proposals,
-                barriers,
-                upkeep.syncPoints(),
-                steps,
-                proposing.localChanges(),
-                new UndoneLines(shared, proposals, background, clock));
+                stores.catalog(), stores.index(), disk.observation(), trees.locations(), disk.undecided(), backlog);
+        this.scanning = new Scanning(detection.hints(), trees, scans, proposals, gate, first, upkeep.recovery());
+        this.barriers = new LocalBarriers(scans, subtrees, proposals, disk.guard(), steps, problems);
+        this.repairs = new Repairs(trees, scans, upkeep.rescans(), proposing.older(), background);
+        this.paths = new PathStates(trees, scans, gate, steps.order(), problems);
+        this.turn = turnOrder();
     }
 
-    private Detection detection(ObservedFolder disk, Location staged, StageTimes times) {
+    /// Returns the parts of the control loop in the order in which each turn runs them. The order follows a change
+    /// from the disk to the log, so that a saved file can be scanned, planned and proposed in a single turn.
+    private List<TurnTaker> turnOrder() {
+        LongSupplier clock = scheduling.clock();
+        OpenProposals proposals = proposing.proposals();
+        ProposalGate gate = proposing.gate();
+        return List.of(
+                // New files must have the right kind of owner before any plan proposes them.
+                new OwnerSwitch(trees.disk().owners(), trees.index(), trees.observation()),
+                // The scan updates the observation, which all later parts read.
+                scanning,
+                // Recovery and the periodic rescans depend on whether the scan has just finished.
+                upkeep.recovery(),
+                upkeep.rescans(),
+                // These two can request a plan, so they run before the planning.
+                proposing.older(),
+                gate,
+                // The plan writes committed changes to the folder, and queues local changes for proposing.
+                new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
+                // The plan has removed entries from the backlog, so the window can load more.
+                window,
+                // The changes that the plan has queued are sent in the same turn.
+                proposals,
+                // Barriers and sync points check the progress, so they run after the parts that make progress.
+                barriers,
+                upkeep.syncPoints(),
+                // The retry timer must include the steps that have failed in this turn.
+                placing.steps(),
+                // The remaining two only do background work for reverted changes, and nothing above waits for them.
+                proposing.localChanges(),
+                new UndoneLines(stores, cluster, proposals, background, clock));
+    }
+
+    private Detection detection(ObservedFolder disk) {
         LongSupplier clock = scheduling.clock();
         Hints hints = new Hints();
         SmallContents small = new SmallContents(disk.root());
-        StampProof proof = new StampProof(clockTickNanos(staged), scheduling.wallClock());
+        StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
         FolderScanner scanner = new FolderScanner(disk, small, proof, this::compare);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::chunking);
@@ -212,31 +249,39 @@ public final class FolderReplica implements AutoCloseable {
                 this::afterEvents,
                 watching.listed(),
                 (path, sinceNanos) -> times.read.ended(() -> path, sinceNanos));
-        Scans scans = new Scans(disk, closed, scanner, largeReads, events, background, clock);
-        return new Detection(hints, small, proof, scanner, closed, scans);
+        return new Detection(
+                hints,
+                small,
+                proof,
+                scanner,
+                closed,
+                new Scans(disk, closed, scanner, largeReads, events, background, clock));
     }
 
     private Upkeep upkeep(StampProof proof, DirtySet dirty, Duration rescanEvery) {
-        FolderStores stores = shared.stores();
         LongSupplier clock = scheduling.clock();
         TakenOut takenOut = new TakenOut(stores.root(), stores.staged(), stores.contents(), scheduling.workers());
         DoubtfulFiles doubtful =
-                new DoubtfulFiles(takenOut, stores.index(), shared.locations(), background, clock, this::compare);
-        Leftovers leftovers = new Leftovers(shared, takenOut, doubtful);
-        FolderAge age =
-                new FolderAge(stores, shared.cluster().name(), shared.cluster().node());
-        WaitingChanges waiting = new WaitingChanges(stores.index(), shared.observation());
+                new DoubtfulFiles(takenOut, stores.index(), trees.locations(), background, clock, this::compare);
+        Leftovers leftovers = new Leftovers(stores, trees.disk(), scans, takenOut, doubtful);
+        FolderAge age = new FolderAge(stores, cluster.name(), cluster.node());
+        WaitingChanges waiting = new WaitingChanges(stores.index(), trees.observation());
         Recovery recovery = new Recovery(
-                leftovers, loss -> new AfterPowerLoss(loss, shared, waiting), proof, shared.scans(), background, dirty);
+                leftovers,
+                loss -> new AfterPowerLoss(loss, trees, stores, cluster, waiting),
+                proof,
+                scans,
+                background,
+                dirty);
         return new Upkeep(
                 doubtful,
                 recovery,
-                new Rescans(shared, recovery, background, rescanEvery),
+                new Rescans(trees, scans, recovery, background, rescanEvery),
                 age,
                 new SyncPoints(
                         stores,
                         new SyncPoints.Notes(age, waiting),
-                        shared.backlog(),
+                        trees.backlog(),
                         recovery::isDone,
                         background,
                         clock));
@@ -244,42 +289,65 @@ public final class FolderReplica implements AutoCloseable {
 
     private Proposing proposing(Detection detection, StepRetries retries) {
         LongSupplier clock = scheduling.clock();
-        LocalChangePolicy localChanges = new LocalChangePolicy(shared, background, clock);
-        OpenProposals proposals = new OpenProposals(
-                shared, detection.small(), upkeep.syncPoints(), localChanges, loop, clock, scheduling.wallClock());
+        LocalChangePolicy localChanges =
+                new LocalChangePolicy(trees, stores.undone(), stores.contents().lost(), background, clock);
+        OpenProposals proposals = openProposals(detection.small(), localChanges);
 
-        OlderDisks older = new OlderDisks(shared, upkeep.age(), proposals, localChanges, first, () -> barrier(true));
-        DeletionGuard guard = shared.disk().guard();
+        OlderDisks older =
+                new OlderDisks(trees, scans, upkeep.age(), proposals, localChanges, first, () -> barrier(true));
+        DeletionGuard guard = trees.disk().guard();
         upkeep.syncPoints().hurryWhile(() -> proposals.isStalled() || guard.isHaltedForAge());
+        LocalChanges changes = new LocalChanges(trees, scans, cluster.peers(), detection.closed(), proposals);
+        ProposalChecks checks = new ProposalChecks(trees, scans, proposals, retries, first);
         return new Proposing(
                 localChanges,
                 proposals,
                 older,
-                new ProposalGate(shared, detection.closed(), proposals, retries, first, older),
-                new CommitIntake(shared, proposals, retries, loop, clock));
+                new ProposalGate(trees, times, changes, checks, proposals, first, older),
+                new CommitIntake(cluster.node(), trees, stores.contents(), proposals, retries, loop, clock));
     }
 
-    /// From the backlog to the folder.
-    private Steps placing(FolderScanner scanner, StepRetries retries, int wholeTreeFilesMin) {
-        FolderStores stores = shared.stores();
-        ObservedFolder disk = shared.disk();
-        Staging staging = new Staging(
-                stores.staged(),
+    private OpenProposals openProposals(SmallContents small, LocalChangePolicy localChanges) {
+        LongSupplier clock = scheduling.clock();
+        ContentCopies copies = new ContentCopies(
+                cluster.peers(),
                 stores.contents(),
-                stores.index(),
-                shared.cluster().incarnation(),
-                disk.owners());
+                loop,
+                clock,
+                ProposedContents.planningAgain(scans, trees.backlog()));
+        ProposedContents contents = new ProposedContents(
+                trees, stores.contents(), small, copies, upkeep.syncPoints(), localChanges::isUndoing);
+        Proposer proposer = new Proposer(
+                cluster.node(),
+                cluster.incarnation(),
+                cluster.log(),
+                cluster.encoder(),
+                loop,
+                clock,
+                scheduling.wallClock());
+        return new OpenProposals(cluster.node(), trees, scans, times, proposer, contents, localChanges);
+    }
+
+    private Placing placing(FolderScanner scanner, StepRetries retries, int wholeTreeFilesMin) {
+        ObservedFolder disk = trees.disk();
+        Staging staging =
+                new Staging(stores.staged(), stores.contents(), stores.index(), cluster.incarnation(), disk.owners());
         Materializer materializer = new Materializer(
                 stores.index(),
                 disk.observation(),
                 disk.owners(),
-                shared.locations(),
+                trees.locations(),
                 staging,
                 upkeep.doubtful(),
                 directory -> disk.rules().isAny() && scanner.holdsOnlyIgnored(directory));
-        PlacingOrder order = new PlacingOrder(shared, retries, scheduling.clock());
+        PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
-        return new Steps(shared, materializer, order, retries, background, shortcuts);
+        NeededContents needed =
+                new NeededContents(trees, stores.contents(), cluster.peers(), retries, order, background);
+        StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
+        return new Placing(
+                new Steps(trees, materializer, order, retries, needed, outcomes, shortcuts),
+                new PlacementProblems(trees, retries, order, scans.changing()));
     }
 
     private static long clockTickNanos(Location directory) {
@@ -291,8 +359,7 @@ public final class FolderReplica implements AutoCloseable {
     }
 
     private EditedBytes chunking(long sizeBytes) {
-        return shared.stores()
-                .contents()
+        return stores.contents()
                 .knownChunks()
                 .begin(sizeBytes)
                 .map(chunks -> new EditedBytes(chunks::take, chunks::end))
@@ -300,7 +367,7 @@ public final class FolderReplica implements AutoCloseable {
     }
 
     private void compare(RelativePath path) {
-        shared.scans().now(path);
+        scans.now(path);
     }
 
     private void afterEvents(Runnable task) {
@@ -311,8 +378,8 @@ public final class FolderReplica implements AutoCloseable {
 
     /// @return nanoseconds until the next turn, if no task comes before
     private long takeTurn() {
-        try (var _ = shared.stores().root().stay();
-                var _ = shared.stores().staged().root().stay()) {
+        try (var _ = stores.root().stay();
+                var _ = stores.staged().root().stay()) {
             long nowNanos = scheduling.clock().getAsLong();
             long waitNanos = first.waitNanos(nowNanos);
             if (waitNanos > 0) {
@@ -329,11 +396,9 @@ public final class FolderReplica implements AutoCloseable {
     }
 
     private void begin(long nowNanos) {
-        proposing
-                .proposals()
-                .resume(shared.stores().index().proposals(shared.cluster().node()));
+        proposing.proposals().resume(stores.index().proposals(cluster.node()));
         upkeep.recovery().begin(nowNanos);
-        shared.disk().rules().read();
+        trees.disk().rules().read();
         upkeep.age().check();
         upkeep.rescans().begin(nowNanos);
     }
@@ -375,7 +440,7 @@ public final class FolderReplica implements AutoCloseable {
     public void caughtUp() {
         loop.execute(() -> {
             first.endWait(scheduling.clock().getAsLong());
-            shared.backlog().planIf(true);
+            trees.backlog().planIf(true);
         });
     }
 
@@ -416,13 +481,13 @@ public final class FolderReplica implements AutoCloseable {
 
     /// The log advanced without a command.
     public void advanced(long logIndex) {
-        loop.execute(() -> shared.backlog().handled(logIndex));
+        loop.execute(() -> trees.backlog().handled(logIndex));
     }
 
     /// The catalog was replaced by a snapshot.
     public void installed(long logIndex) {
         loop.execute(() -> {
-            shared.backlog().handled(logIndex);
+            trees.backlog().handled(logIndex);
             upkeep.rescans().compareWithCatalog();
         });
     }
@@ -518,7 +583,7 @@ public final class FolderReplica implements AutoCloseable {
 
     /// The control loop has every commit up to this log index.
     public long handledIndex() {
-        return shared.backlog().handledIndex();
+        return trees.backlog().handledIndex();
     }
 
     public CompletableFuture<ReplicaStatus> status() {
@@ -526,9 +591,8 @@ public final class FolderReplica implements AutoCloseable {
     }
 
     private ReplicaStatus readStatus() {
-        ObservedFolder disk = shared.disk();
-        Backlog backlog = shared.backlog();
-        Scans scans = shared.scans();
+        ObservedFolder disk = trees.disk();
+        Backlog backlog = trees.backlog();
         OpenProposals proposals = proposing.proposals();
         // Update the reason of a halt: the folder may have been unmounted, or mounted again, since the scan.
         boolean _ = disk.guard().checkForDeletion();
@@ -541,7 +605,7 @@ public final class FolderReplica implements AutoCloseable {
                 paths.held(PENDING_SHOWN),
                 scans.isFindingMore(),
                 backlog.toPlace(),
-                steps.done(),
+                placing.steps().done(),
                 unplaceable(),
                 proposals.copies().lackingRoom(PROBLEMS_SHOWN),
                 scans.unreadable().some(PROBLEMS_SHOWN),
@@ -557,7 +621,7 @@ public final class FolderReplica implements AutoCloseable {
 
     /// A sync that fails is listed for the whole folder, unless an entry shows that the disk refuses writes.
     private List<Problem> unplaceable() {
-        List<Problem> entries = steps.unplaceable(PROBLEMS_SHOWN);
+        List<Problem> entries = placing.problems().unplaceable(PROBLEMS_SHOWN);
         return entries.isEmpty()
                 ? upkeep
                         .syncPoints()
@@ -570,12 +634,12 @@ public final class FolderReplica implements AutoCloseable {
 
     /// @return completes with those of the entries whose revision at `logIndex` is not in the folder yet
     public CompletableFuture<Set<EntryId>> lacking(Set<EntryId> entries, long logIndex) {
-        return ask(answer -> answer.complete(shared.backlog().lacking(entries, logIndex)));
+        return ask(answer -> answer.complete(trees.backlog().lacking(entries, logIndex)));
     }
 
     /// @return completes once the catalog has the commits from before this start, and was compared with the index
     public CompletableFuture<Boolean> compared() {
-        return ask(answer -> shared.backlog().whenComplete(() -> answer.complete(true)));
+        return ask(answer -> trees.backlog().whenComplete(() -> answer.complete(true)));
     }
 
     /// @param path not the root
@@ -585,15 +649,15 @@ public final class FolderReplica implements AutoCloseable {
 
     /// The stages of the last edits of a file on this node.
     public CompletableFuture<List<StageTimes.Passed>> trace(RelativePath path) {
-        return ask(answer -> answer.complete(shared.times().of(path)));
+        return ask(answer -> answer.complete(times.of(path)));
     }
 
     public StageTimes times() {
-        return shared.times();
+        return times;
     }
 
     public boolean isIgnored(RelativePath path, boolean isDirectory) {
-        return shared.disk().rules().isIgnored(path, isDirectory);
+        return trees.disk().rules().isIgnored(path, isDirectory);
     }
 
     /// Whether the last sync failed: after a power loss, superseded revisions may be needed again.

@@ -7,6 +7,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.scan.Scans;
@@ -34,6 +35,7 @@ final class LocalBarriers implements TurnTaker {
     private final DeletionGuard guard;
     private final Backlog backlog;
     private final Steps steps;
+    private final PlacementProblems problems;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Placing> placing = new ArrayList<>();
     private final List<Arriving> arriving = new ArrayList<>();
@@ -73,7 +75,13 @@ final class LocalBarriers implements TurnTaker {
         }
     }
 
-    LocalBarriers(Scans scans, SubtreeFiles files, OpenProposals proposals, DeletionGuard guard, Steps steps) {
+    LocalBarriers(
+            Scans scans,
+            SubtreeFiles files,
+            OpenProposals proposals,
+            DeletionGuard guard,
+            Steps steps,
+            PlacementProblems problems) {
         this.scans = scans;
         this.files = files;
         this.observation = files.observation();
@@ -81,6 +89,7 @@ final class LocalBarriers implements TurnTaker {
         this.guard = guard;
         this.backlog = files.backlog();
         this.steps = steps;
+        this.problems = problems;
     }
 
     /// @param passed completes when all paths reported so far are scanned and the changes found there are decided
@@ -102,7 +111,7 @@ final class LocalBarriers implements TurnTaker {
 
     /// The folder has every commit up to here, except for entries that cannot be placed.
     long passableIndex() {
-        return steps.passableIndex(
+        return problems.passableIndex(
                 backlog.isComplete()
                         ? Math.min(backlog.handledIndex(), backlog.deferred().passableIndex())
                         : 0,
@@ -171,13 +180,13 @@ final class LocalBarriers implements TurnTaker {
         if (!one.entries().isEmpty()) {
             left = new HashSet<>(one.entries());
             left.removeIf(id -> !backlog.contains(id));
-            reached = steps.passableIndex(handledIndex, left);
+            reached = problems.passableIndex(handledIndex, left);
         }
         return reached >= one.logIndex() && one.placed().complete(refusals(one.logIndex(), left));
     }
 
     private List<Problem> refusals(long logIndex, Set<EntryId> left) {
-        return Stream.concat(steps.refusals(logIndex, left).stream(), steps.edits().obstacles(left).stream())
+        return Stream.concat(problems.refusals(logIndex, left).stream(), problems.edits().obstacles(left).stream())
                 .toList();
     }
 
@@ -212,7 +221,7 @@ final class LocalBarriers implements TurnTaker {
 
     AwaitedPaths unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> left = files.unplaced(subtree, logIndex);
-        return AwaitedPaths.of(left.values().stream(), steps.refusals(logIndex, left.keySet()).stream());
+        return AwaitedPaths.of(left.values().stream(), problems.refusals(logIndex, left.keySet()).stream());
     }
 
     private Stream<Problem> obstacles(Subtree subtree) {

@@ -12,8 +12,9 @@ import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderVerdict;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.PathState.Stage;
-import dev.lockstep.replication.replica.core.SharedState;
-import dev.lockstep.replication.replica.inbound.Steps;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.inbound.PlacementProblems;
+import dev.lockstep.replication.replica.inbound.PlacingOrder;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
 import dev.lockstep.replication.replica.outbound.ProposalRound;
 import dev.lockstep.replication.scan.ChangingFiles;
@@ -25,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Explains why a path is not the same in this folder and in the catalog, from the verdicts of the last plan. For the
 /// control loop.
-record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
+record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrder order, PlacementProblems problems) {
 
     PathState of(RelativePath path) {
-        Optional<Entry> entry = shared.stores().catalog().read(view -> view.find(path));
-        IndexRecord record = shared.stores().index().at(path);
+        Optional<Entry> entry = trees.catalog().read(view -> view.find(path));
+        IndexRecord record = trees.index().at(path);
         long logIndex = entry.map(one -> one.changed().logIndex()).orElse(0L);
         Optional<EntryId> id =
                 entry.map(Entry::id).or(() -> Optional.ofNullable(record).map(IndexRecord::id));
@@ -47,7 +48,6 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
     }
 
     private Optional<Found> unsupported(RelativePath path) {
-        Scans scans = shared.scans();
         return Stream.of(
                         scans.unsupported().some(Integer.MAX_VALUE),
                         scans.unreadable().some(Integer.MAX_VALUE))
@@ -60,13 +60,12 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
     // --- changes in this folder ---
 
     private Optional<Found> local(RelativePath path, @Nullable IndexRecord record) {
-        Scans scans = shared.scans();
         Optional<ProposalRound.HeldChange> held =
                 gate.held().filter(one -> one.change().path().equals(path)).findFirst();
         Item item = observed(path);
         boolean isChanged = item == null
-                ? record != null && shared.observation().isLost(record.inode())
-                : shared.observation().isDiffering(item.inode()) && (record == null || !item.hasContentOf(record));
+                ? record != null && trees.observation().isLost(record.inode())
+                : trees.observation().isDiffering(item.inode()) && (record == null || !item.hasContentOf(record));
         if (scans.changing().isListed(path)) {
             return Optional.of(new Found(Stage.OPEN, ChangingFiles.REASON, Optional.of(path)));
         }
@@ -81,7 +80,7 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
                     hold.text()));
         }
         Inode inode = item != null ? item.inode() : record == null ? null : record.inode();
-        if (inode != null && shared.disk().undecided().contains(inode)) {
+        if (inode != null && trees.disk().undecided().contains(inode)) {
             return Optional.of(new Found(Stage.UNCOMMITTED, "is proposed, and waits for its commit"));
         }
         return isChanged || (record == null && scans.isPending(path))
@@ -92,7 +91,7 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
     private @Nullable Item observed(RelativePath path) {
         Item item = null;
         for (Name name : path.names()) {
-            item = shared.observation().at(new DiskName(item == null ? Inode.ROOT : item.inode(), name));
+            item = trees.observation().at(new DiskName(item == null ? Inode.ROOT : item.inode(), name));
             if (item == null) {
                 break;
             }
@@ -103,16 +102,15 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
     // --- commits ---
 
     private Optional<Found> remote(EntryId id) {
-        Optional<Problem> refusal = steps.refusal(id);
+        Optional<Problem> refusal = problems.refusal(id);
         if (refusal.isPresent()) {
-            boolean isOpen = steps.isOpen(id, refusal);
+            boolean isOpen = problems.isOpen(id, refusal);
             return Optional.of(new Found(
                     Stage.UNPLACEABLE,
                     "cannot be written: " + refusal.get().reason(),
                     isOpen ? Optional.of(refusal.get().path()) : Optional.empty()));
         }
-        return steps.order()
-                .held(id)
+        return order.held(id)
                 .map(held -> new Found(Stage.UNPLACED, held.hold().text()))
                 .or(() -> Optional.of(new Found(Stage.UNPLACED, HoldReason.BACKLOG.text()))
                         .filter(_ -> isLacking(id)));
@@ -120,8 +118,8 @@ record PathStates(SharedState shared, ProposalGate gate, Steps steps) {
 
     /// An entry stays in the backlog until the plan after the one that has placed it.
     private boolean isLacking(EntryId id) {
-        Entry entry = shared.stores().catalog().<@Nullable Entry>read(view -> view.entry(id));
-        IndexRecord record = shared.stores().index().main(id);
+        Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
+        IndexRecord record = trees.index().main(id);
         return entry == null
                 || record == null
                 || !record.content().equals(entry.content())

@@ -8,7 +8,7 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
 import dev.lockstep.replication.replica.inbound.Steps;
@@ -40,7 +40,7 @@ final class Planning implements TurnTaker {
     private boolean isHeldUp;
 
     Planning(
-            SharedState shared,
+            FolderTrees trees,
             CommitIntake intake,
             Recovery recovery,
             OpenProposals proposals,
@@ -48,13 +48,13 @@ final class Planning implements TurnTaker {
             Steps steps,
             LongSupplier clock) {
         this.gate = gate;
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.targets = shared.stores().linkTargets();
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.targets = trees.linkTargets();
         this.clock = clock;
-        this.observation = shared.observation();
-        this.rules = shared.disk().rules();
-        this.backlog = shared.backlog();
+        this.observation = trees.observation();
+        this.rules = trees.disk().rules();
+        this.backlog = trees.backlog();
         this.intake = intake;
         this.recovery = recovery;
         this.proposals = proposals;

@@ -7,7 +7,7 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.outbound.OlderDisks;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
@@ -34,13 +34,13 @@ public final class Repairs {
     private final Background background;
     private final Executor loop;
 
-    Repairs(SharedState shared, Rescans rescans, OlderDisks older, Background background) {
-        this.index = shared.stores().index();
-        this.disks = shared.stores().root().disks();
-        this.observation = shared.observation();
-        this.scans = shared.scans();
-        this.guard = shared.disk().guard();
-        this.backlog = shared.backlog();
+    Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
+        this.index = trees.index();
+        this.disks = trees.disk().root().disks();
+        this.observation = trees.observation();
+        this.scans = scans;
+        this.guard = trees.disk().guard();
+        this.backlog = trees.backlog();
         this.rescans = rescans;
         this.older = older;
         this.background = background;

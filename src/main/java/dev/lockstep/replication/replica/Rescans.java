@@ -6,7 +6,7 @@ import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.Differences;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.Recovery;
 import dev.lockstep.replication.scan.Scans;
@@ -42,16 +42,16 @@ final class Rescans implements TurnTaker {
     private boolean isFirstDone;
     private boolean wasHalted;
 
-    Rescans(SharedState shared, Recovery recovery, Background background, Duration every) {
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.scans = shared.scans();
-        this.guard = shared.disk().guard();
-        this.rules = shared.disk().rules();
-        this.owners = shared.disk().owners();
-        this.backlog = shared.backlog();
-        this.agreed = shared.agreed();
+    Rescans(FolderTrees trees, Scans scans, Recovery recovery, Background background, Duration every) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.scans = scans;
+        this.guard = trees.disk().guard();
+        this.rules = trees.disk().rules();
+        this.owners = trees.disk().owners();
+        this.backlog = trees.backlog();
+        this.agreed = trees.agreed();
         this.recovery = recovery;
         this.background = background;
         this.everyNanos = every.toNanos();

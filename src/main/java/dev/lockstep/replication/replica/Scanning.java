@@ -1,7 +1,7 @@
 package dev.lockstep.replication.replica;
 
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
@@ -38,15 +38,16 @@ final class Scanning implements TurnTaker {
 
     Scanning(
             Hints hints,
-            SharedState shared,
+            FolderTrees trees,
+            Scans scans,
             OpenProposals proposals,
             ProposalGate gate,
             FirstTurn first,
             Recovery recovery) {
         this.hints = hints;
-        this.scans = shared.scans();
-        this.observation = shared.observation();
-        this.backlog = shared.backlog();
+        this.scans = scans;
+        this.observation = trees.observation();
+        this.backlog = trees.backlog();
         this.proposals = proposals;
         this.gate = gate;
         this.first = first;

@@ -3,8 +3,8 @@
 /// decisions are made on one thread; slow reading and transfer run elsewhere and report back.
 ///
 /// May use `catalog`, `content`, `content.chunks`, `folder`, `ignore`, `index`, `materialize`, `order`, `owners`,
-/// `reconcile`, `replica.core`, `replica.inbound`, `replica.outbound`, `replica.recovery`, `scan`,
-/// `scan.compare`, `scan.observed` and `watch`.
+/// `propose`, `reconcile`, `replica.core`, `replica.inbound`, `replica.outbound`, `replica.recovery`, `scan`,
+/// `scan.compare`, `scan.observed`, `transfer` and `watch`.
 @NullMarked
 package dev.lockstep.replication.replica;
 

@@ -227,7 +227,7 @@ final class BatchReceiver {
                 return;
             }
             try {
-                isDurable = store.syncIfStaged(content.digest());
+                isDurable = store.staged().syncIfPresent(content.digest());
                 if (!isDurable && path.isPresent() && store.inFolder().isAt(path.get(), content.digest())) {
                     return;
                 }

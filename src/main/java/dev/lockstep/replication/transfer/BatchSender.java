@@ -7,6 +7,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.stream.Stream;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
@@ -313,7 +314,7 @@ final class BatchSender implements AutoCloseable {
 
         private @Nullable OpenContent openOrNull(Content.File content) {
             try {
-                return store.openToCompare(content.digest());
+                return store.open(content.digest(), ContentCheck.BY_CALLER);
             } catch (IOException gone) {
                 return null;
             }

@@ -9,6 +9,7 @@ import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.NeighbouringFiles;
 import dev.lockstep.disk.content.chunks.Chunk;
@@ -93,7 +94,7 @@ final class ContentCalls {
         if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.RANGE_BYTES) {
             throw new IOException("a fetch out of bounds");
         }
-        try (OpenContent content = store.openToCompare(new Digest(Messages.copy(fetch.getDigest())))) {
+        try (OpenContent content = store.open(new Digest(Messages.copy(fetch.getDigest())), ContentCheck.BY_CALLER)) {
             if (content == null) {
                 throw new IOException("content is not here");
             }
@@ -113,7 +114,7 @@ final class ContentCalls {
         if (before != null) {
             return Transfer.await(before, Transfer.SILENCE_MAX);
         }
-        try (OpenContent content = store.openToCompare(new Digest(Messages.copy(asked.getDigest())))) {
+        try (OpenContent content = store.open(new Digest(Messages.copy(asked.getDigest())), ContentCheck.BY_CALLER)) {
             if (content == null) {
                 throw new IOException("content is not here");
             }
@@ -135,7 +136,7 @@ final class ContentCalls {
     }
 
     private Bytes serveData(Digest digest) throws IOException {
-        try (OpenContent content = store.openToCompare(digest)) {
+        try (OpenContent content = store.open(digest, ContentCheck.BY_CALLER)) {
             if (content == null) {
                 throw new IOException("content is not here");
             }

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.content.read.OpenContent;
@@ -149,7 +150,7 @@ public final class ContentSearch {
     ///
     /// @throws IOException if this node's disk fails
     public Found open(Content.File content) throws IOException {
-        return open(content, () -> store.openVerified(content));
+        return open(content, () -> store.open(content.digest(), ContentCheck.ALL_BYTES));
     }
 
     /// Like [#open], but opens this node's own copy by [ContentStore#openToSend].
@@ -159,7 +160,7 @@ public final class ContentSearch {
 
     /// Whether a node reports a content. This node does not read its own copy for that.
     public boolean isAnywhere(Content.File content) throws IOException {
-        return store.stands(content.digest())
+        return store.isOnDisk(content.digest())
                 || !holders(List.of(content.digest())).of(content.digest()).isEmpty();
     }
 

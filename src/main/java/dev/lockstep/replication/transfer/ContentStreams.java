@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.stream.Stream;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class ContentStreams {
         }
         Digest wanted = new Digest(Bytes.wrap(digest.array()));
         permits.begin(wanted);
-        try (OpenContent content = store.openToCompare(wanted);
+        try (OpenContent content = store.open(wanted, ContentCheck.BY_CALLER);
                 Arena memory = Arena.ofConfined()) {
             if (content == null) {
                 throw new IOException("content is not here");

@@ -105,7 +105,7 @@ final class Downloads {
     private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         try {
             try (Pulls.Permit _ = pulls.permit(content)) {
-                if (store.syncIfStaged(content.digest())) {
+                if (store.staged().syncIfPresent(content.digest())) {
                     return;
                 }
                 store.refused().requireDue(content.digest());

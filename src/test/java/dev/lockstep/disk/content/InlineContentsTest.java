@@ -26,12 +26,13 @@ final class InlineContentsTest {
         try (StoreScene scene = new StoreScene(directory, UnaryOperator.identity())) {
             scene.store.inline().add(CONTENT.digest(), BYTES, 5);
 
-            try (OpenContent open = Objects.requireNonNull(scene.store.openVerified(CONTENT))) {
+            try (OpenContent open =
+                    Objects.requireNonNull(scene.store.open(CONTENT.digest(), ContentCheck.ALL_BYTES))) {
                 ByteBuffer read = ByteBuffer.allocate(20);
                 open.read(read, 5);
                 assertThat(Bytes.copyOf(read.flip())).isEqualTo(Bytes.utf8("committed"));
             }
-            assertThat(scene.store.stands(CONTENT.digest())).isFalse();
+            assertThat(scene.store.isOnDisk(CONTENT.digest())).isFalse();
 
             scene.store.inline().forgetUpTo(5);
             assertThat(scene.store.has(CONTENT.digest())).isFalse();

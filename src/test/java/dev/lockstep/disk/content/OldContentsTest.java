@@ -56,10 +56,10 @@ final class OldContentsTest {
     void aStagedContentBecomesHistory() throws IOException {
         Digest digest = Digest.of(content(1));
         store.stage(digest, content(1));
-        store.stagedToHistory(digest);
-        store.stagedToHistory(Digest.of(content(2)));
+        store.staged().moveToHistory(digest);
+        store.staged().moveToHistory(Digest.of(content(2)));
 
-        assertThat(store.hasStaged(digest)).isFalse();
+        assertThat(store.staged().has(digest)).isFalse();
         assertThat(kept(3)).containsExactly(1);
         assertThat(store.has(digest)).isTrue();
     }
@@ -68,10 +68,10 @@ final class OldContentsTest {
     @Test
     void onlyWhatWasStagedMayBeCountedOn() throws IOException {
         Digest placed = aPlacedContent();
-        store.stagedToHistory(placed);
+        store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
         store.stage(placed, content(0));
-        store.stagedToHistory(placed);
+        store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
     }
 
@@ -92,11 +92,11 @@ final class OldContentsTest {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         keep(1);
-        try (OpenContent open = store.openVerified(content)) {
+        try (OpenContent open = store.open(content.digest(), ContentCheck.ALL_BYTES)) {
             assertThat(open).isNotNull();
         }
         Files.writeString(directory.resolve("state/history/" + content.digest()), "content  1!");
-        assertThat(store.openVerified(content)).isNull();
+        assertThat(store.open(content.digest(), ContentCheck.ALL_BYTES)).isNull();
     }
 
     @Test

@@ -49,7 +49,7 @@ final class ReceiverTest {
             receiver.finish();
         }
         assertThat(calls).containsSubsequence("datasync", "rename", "fsyncDirectory");
-        assertThat(store.hasStaged(CONTENT.digest())).isTrue();
+        assertThat(store.staged().has(CONTENT.digest())).isTrue();
     }
 
     /// One write to the journal makes the names of all of them durable, and nobody is told before.
@@ -67,16 +67,16 @@ final class ReceiverTest {
         }
         assertThat(calls).containsSubsequence("datasync", "datasync", "rename", "rename", "fsyncDirectory");
         assertThat(calls.stream().filter("fsyncDirectory"::equals)).hasSize(1);
-        assertThat(store.hasStaged(Digest.of(other))).isTrue();
+        assertThat(store.staged().has(Digest.of(other))).isTrue();
     }
 
     /// The thread that gave a content its name may not have synced the directory yet.
     @Test
     void stagedContentIsDurableOnlyAfterASync() throws IOException {
-        assertThat(store.syncIfStaged(CONTENT.digest())).isFalse();
+        assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();
-        assertThat(store.syncIfStaged(CONTENT.digest())).isTrue();
+        assertThat(store.staged().syncIfPresent(CONTENT.digest())).isTrue();
         assertThat(calls).containsSubsequence("datasync", "fsyncDirectory");
     }
 
@@ -88,7 +88,7 @@ final class ReceiverTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("not the content");
         }
-        assertThat(store.hasStaged(CONTENT.digest())).isFalse();
+        assertThat(store.staged().has(CONTENT.digest())).isFalse();
         assertThat(directory.resolve("state/staged")).isEmptyDirectory();
     }
 
@@ -119,6 +119,6 @@ final class ReceiverTest {
             receiver.write(BYTES.slice(0, 5).buffer());
             assertThatThrownBy(receiver::finish).isInstanceOf(IOException.class);
         }
-        assertThat(store.hasStaged(CONTENT.digest())).isFalse();
+        assertThat(store.staged().has(CONTENT.digest())).isFalse();
     }
 }

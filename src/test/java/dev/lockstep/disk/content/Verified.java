@@ -10,7 +10,7 @@ public final class Verified {
 
     /// Whether the store has the content undamaged. Reads all of it.
     public static boolean isWhole(ContentStore store, Content.File content) throws IOException {
-        try (OpenContent open = store.openVerified(content)) {
+        try (OpenContent open = store.open(content.digest(), ContentCheck.ALL_BYTES)) {
             return open != null;
         }
     }

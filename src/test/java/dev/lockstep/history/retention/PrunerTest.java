@@ -278,7 +278,7 @@ final class PrunerTest {
         assertThat(disk.wholeListings).isZero();
         assertThat(pruner.count()).isEqualTo(4);
         assertThat(kept("file", 3)).hasSize(3);
-        assertThat(store.stands(Edited.digest("unranked 0"))).isTrue();
+        assertThat(store.isOnDisk(Edited.digest("unranked 0"))).isTrue();
     }
 
     @Test
@@ -400,10 +400,10 @@ final class PrunerTest {
         pruner(ALL);
         receive(large);
 
-        assertThat(store.hasStaged(Digest.of(large))).isTrue();
+        assertThat(store.staged().has(Digest.of(large))).isTrue();
         assertThat(kept("file", 20)).isEmpty();
 
-        store.dropStaged(Digest.of(large));
+        store.staged().drop(Digest.of(large));
         change("later", 5);
         assertThat(kept("later", 5)).hasSize(5);
     }
@@ -435,7 +435,7 @@ final class PrunerTest {
     void whatAProposalMayCountOnStaysThoughTheDiskIsFull() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
-        store.stagedToHistory(Digest.of(counted));
+        store.staged().moveToHistory(Digest.of(counted));
         change("file", 6);
         later = Duration.ofSeconds(10);
         disk.sizeBytes = 10 * BLOCK;

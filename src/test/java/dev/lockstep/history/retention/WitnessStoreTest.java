@@ -93,7 +93,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
 
     @Test
     void contentThatNoServerNeedsIsRemovedAfterAnHour() throws Exception {
-        store.stagedToHistory(DIGEST);
+        store.staged().moveToHistory(DIGEST);
         lackNothing = true;
         assertThat(isKeptAfter(WitnessStore.ROUNDS_MAX)).isTrue();
         assertThat(isKeptAfter(1)).isFalse();

@@ -57,7 +57,7 @@ public final class LoneNode implements AutoCloseable {
         return folder;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return server.routes();
     }
 

@@ -14,6 +14,7 @@ import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -316,7 +317,7 @@ final class PrecedenceTest {
         if (content instanceof Content.Symlink(Bytes target)) {
             return "-> " + target.toUtf8();
         }
-        try (OpenContent open = node.contents().openVerified((Content.File) content)) {
+        try (OpenContent open = node.contents().open(((Content.File) content).digest(), ContentCheck.ALL_BYTES)) {
             return open == null ? "gone" : open.first(open.sizeBytes()).toUtf8();
         }
     }

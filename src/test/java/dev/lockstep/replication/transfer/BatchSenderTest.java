@@ -161,7 +161,7 @@ final class BatchSenderTest {
     private long holders(Content.File content) throws IOException {
         long holders = 0;
         for (Side side : sides.values()) {
-            holders += side.store.hasStaged(content.digest()) ? 1 : 0;
+            holders += side.store.staged().has(content.digest()) ? 1 : 0;
         }
         return holders;
     }
@@ -248,8 +248,8 @@ final class BatchSenderTest {
         List<Content.File> contents = save(5);
         spread(contents);
         for (Content.File content : contents) {
-            assertThat(side(1).store.hasStaged(content.digest())).isTrue();
-            assertThat(side(2).store.hasStaged(content.digest())).isTrue();
+            assertThat(side(1).store.staged().has(content.digest())).isTrue();
+            assertThat(side(2).store.staged().has(content.digest())).isTrue();
         }
     }
 

@@ -112,7 +112,9 @@ final class SitesTest {
                 .toList();
         assertThat(fetches).allSatisfy(fetch -> assertThat(fetch).succeedsWithin(Duration.ofSeconds(30)));
         for (String node : names) {
-            assertThat(side(node).store.syncIfStaged(content.digest())).as(node).isTrue();
+            assertThat(side(node).store.staged().syncIfPresent(content.digest()))
+                    .as(node)
+                    .isTrue();
         }
     }
 
@@ -156,7 +158,8 @@ final class SitesTest {
 
         Content.File content = saveAndSpread("office1");
 
-        assertThat(side("office1").store.syncIfStaged(content.digest())).isTrue();
+        assertThat(side("office1").store.staged().syncIfPresent(content.digest()))
+                .isTrue();
     }
 
     @ParameterizedTest

@@ -1,7 +1,5 @@
 package dev.lockstep.replication.replica.core;
 
-import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.disk.content.ContentStore;
@@ -28,9 +26,5 @@ public record FolderStores(
     /// With an empty catalog nothing is placed, and sync points keep the contents of the log as history.
     public FolderStores ofWitness() {
         return new FolderStores(new Catalog(new MemoryStore()), index, root, staged, contents, undone, durability);
-    }
-
-    public LinkTargets linkTargets() {
-        return new LinkTargets(Bytes.utf8(root.location().toAbsolutePath().toString()));
     }
 }

@@ -25,17 +25,17 @@ public final class StepRetries {
     /// @param problem for people, if they can solve it
     private record Attempt(int count, long dueNanos, Optional<Problem> problem) {}
 
-    private final Map<Object, Attempt> failed = new HashMap<>();
+    private final Map<RetryKey, Attempt> failed = new HashMap<>();
     /// The time of the first problem of each step. Newer revisions of the entry do not change it.
-    private final Map<Object, Long> explainedNanos = new HashMap<>();
+    private final Map<RetryKey, Long> explainedNanos = new HashMap<>();
     /// Since when the content of a step could not be fetched.
-    private final Map<Object, Long> unfetchedNanos = new HashMap<>();
+    private final Map<RetryKey, Long> unfetchedNanos = new HashMap<>();
     /// In this plan; and in this one or the last.
-    private final Set<Object> held = new HashSet<>();
+    private final Set<RetryKey> held = new HashSet<>();
 
-    private final Set<Object> wereHeld = new HashSet<>();
+    private final Set<RetryKey> wereHeld = new HashSet<>();
     /// Steps that are not planned until their content has been fetched.
-    private final Set<Object> paused = new HashSet<>();
+    private final Set<RetryKey> paused = new HashSet<>();
 
     private final LongSupplier clock;
     private long planNanos;
@@ -49,76 +49,75 @@ public final class StepRetries {
         planNanos = clock.getAsLong();
     }
 
-    public boolean mayTry(Object subject) {
-        Attempt attempt = failed.get(subject);
-        return attempt == null || (attempt.dueNanos() - planNanos <= 0 && !isPaused(subject));
+    public boolean mayTry(RetryKey key) {
+        Attempt attempt = failed.get(key);
+        return attempt == null || (attempt.dueNanos() - planNanos <= 0 && !isPaused(key));
     }
 
-    public void failed(Object subject) {
-        Attempt before = failed.get(subject);
+    public void failed(RetryKey key) {
+        Attempt before = failed.get(key);
         int count = before == null ? 0 : Math.min(before.count() + 1, DOUBLINGS_MAX);
         Optional<Problem> known = before == null ? Optional.empty() : before.problem();
-        failed.put(subject, new Attempt(count, clock.getAsLong() + (FIRST_NANOS << count), known));
+        failed.put(key, new Attempt(count, clock.getAsLong() + (FIRST_NANOS << count), known));
     }
 
-    public void explain(Object subject, RelativePath path, String reason) {
-        explainedNanos.putIfAbsent(subject, clock.getAsLong());
+    public void explain(RetryKey key, RelativePath path, String reason) {
+        explainedNanos.putIfAbsent(key, clock.getAsLong());
         Optional<Problem> problem = Optional.of(new Problem(path, reason));
-        failed.computeIfPresent(subject, (_, attempt) -> new Attempt(attempt.count(), attempt.dueNanos(), problem));
+        failed.computeIfPresent(key, (_, attempt) -> new Attempt(attempt.count(), attempt.dueNanos(), problem));
     }
 
-    public boolean isExplained(Object subject, String reason) {
-        Attempt attempt = failed.get(subject);
+    public boolean isExplained(RetryKey key, String reason) {
+        Attempt attempt = failed.get(key);
         return attempt != null
                 && attempt.problem().filter(one -> one.reason().equals(reason)).isPresent();
     }
 
     /// The problem of a step that nobody needs to wait for: it has failed for a while, and may fail for ever.
-    public Optional<Problem> refusal(Object subject) {
-        Long sinceNanos = explainedNanos.get(subject);
-        Attempt attempt = failed.get(subject);
+    public Optional<Problem> refusal(RetryKey key) {
+        Long sinceNanos = explainedNanos.get(key);
+        Attempt attempt = failed.get(key);
         return sinceNanos == null || attempt == null || clock.getAsLong() - sinceNanos < REFUSED_AFTER_NANOS
                 ? Optional.empty()
                 : attempt.problem();
     }
 
-    public boolean isExplained(Object subject) {
-        return explainedNanos.containsKey(subject);
+    public boolean isExplained(RetryKey key) {
+        return explainedNanos.containsKey(key);
     }
 
     /// Why a step that has failed is not done yet, as far as its problem says.
-    public HoldReason obstacle(Object subject) {
-        Attempt attempt = failed.get(subject);
+    public HoldReason obstacle(RetryKey key) {
+        Attempt attempt = failed.get(key);
         if (attempt != null
                 && attempt.problem()
                         .filter(one -> LackOfRoom.isNamedBy(one.reason()))
                         .isPresent()) {
             return HoldReason.NO_SPACE;
         }
-        return isHopeless(subject) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
+        return isHopeless(key) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
     }
 
     /// A step that has failed is due only when its fetch ends.
-    public void pause(Object subject) {
-        paused.add(subject);
+    public void pause(RetryKey key) {
+        paused.add(key);
     }
 
-    public boolean isPaused(Object subject) {
-        return paused.contains(subject);
+    public boolean isPaused(RetryKey key) {
+        return paused.contains(key);
     }
 
-    public void notFetched(Object subject) {
-        if (paused.remove(subject)) {
-            failed(subject);
+    public void notFetched(RetryKey key) {
+        if (paused.remove(key)) {
+            failed(key);
         }
-        unfetchedNanos.putIfAbsent(subject, clock.getAsLong());
+        unfetchedNanos.putIfAbsent(key, clock.getAsLong());
     }
 
     /// Whether the step may fail for ever, so that later files do not wait for it.
-    public boolean isHopeless(Object subject) {
-        Long sinceNanos = unfetchedNanos.get(subject);
-        return isExplained(subject)
-                || (sinceNanos != null && clock.getAsLong() - sinceNanos >= OrderRules.SLOW_NANOS_MAX);
+    public boolean isHopeless(RetryKey key) {
+        Long sinceNanos = unfetchedNanos.get(key);
+        return isExplained(key) || (sinceNanos != null && clock.getAsLong() - sinceNanos >= OrderRules.SLOW_NANOS_MAX);
     }
 
     public boolean isAnyExplained() {
@@ -143,43 +142,43 @@ public final class StepRetries {
     }
 
     /// The step waits for another one. It is not forgotten after this plan, and asks for no plan.
-    public void hold(Object subject) {
-        held.add(subject);
-        wereHeld.add(subject);
-        if (mayTry(subject)) {
-            failed.remove(subject);
+    public void hold(RetryKey key) {
+        held.add(key);
+        wereHeld.add(key);
+        if (mayTry(key)) {
+            failed.remove(key);
         }
     }
 
-    public boolean isWaiting(Object subject) {
-        return failed.containsKey(subject) || wereHeld.contains(subject);
+    public boolean isWaiting(RetryKey key) {
+        return failed.containsKey(key) || wereHeld.contains(key);
     }
 
-    public void retryNow(Object subject) {
-        paused.remove(subject);
+    public void retryNow(RetryKey key) {
+        paused.remove(key);
         failed.computeIfPresent(
-                subject, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
+                key, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
     }
 
     /// The next attempt is made at once, because the step may be another one now.
-    public void renew(Object subject) {
-        paused.remove(subject);
-        failed.remove(subject);
+    public void renew(RetryKey key) {
+        paused.remove(key);
+        failed.remove(key);
     }
 
-    public void forget(Object subject) {
-        paused.remove(subject);
-        wereHeld.remove(subject);
-        failed.remove(subject);
-        explainedNanos.remove(subject);
-        unfetchedNanos.remove(subject);
+    public void forget(RetryKey key) {
+        paused.remove(key);
+        wereHeld.remove(key);
+        failed.remove(key);
+        explainedNanos.remove(key);
+        unfetchedNanos.remove(key);
     }
 
     /// Nanoseconds until the next attempt, [Long#MAX_VALUE] if there is none.
     public long restNanos() {
         long nowNanos = clock.getAsLong();
         long rest = Long.MAX_VALUE;
-        for (Map.Entry<Object, Attempt> one : failed.entrySet()) {
+        for (Map.Entry<RetryKey, Attempt> one : failed.entrySet()) {
             if (!isPaused(one.getKey())) {
                 rest = Math.min(rest, Math.max(0, one.getValue().dueNanos() - nowNanos));
             }

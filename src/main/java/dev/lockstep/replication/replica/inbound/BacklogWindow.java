@@ -15,7 +15,7 @@ import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.DeferredEntries.Position;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashMap;
@@ -58,6 +58,7 @@ public final class BacklogWindow implements TurnTaker {
     private final AgreedPaths agreed;
     private final DeferredEntries deferred;
     private final Steps steps;
+    private final PlacementProblems problems;
     private final BooleanSupplier isFirstScanDone;
     private final int entriesMax;
 
@@ -76,15 +77,16 @@ public final class BacklogWindow implements TurnTaker {
     private record Pass(long entries, long begunNanos, OptionalLong endedNanos) {}
 
     /// @param isFirstScanDone nothing is loaded before: the folder may have the files already
-    public BacklogWindow(SharedState shared, Steps steps, BooleanSupplier isFirstScanDone) {
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.undecided = shared.disk().undecided();
-        this.backlog = shared.backlog();
-        this.agreed = shared.agreed();
+    public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.undecided = trees.disk().undecided();
+        this.backlog = trees.backlog();
+        this.agreed = trees.agreed();
         this.deferred = backlog.deferred();
         this.steps = steps;
+        this.problems = problems;
         this.isFirstScanDone = isFirstScanDone;
         this.entriesMax = backlog.windowMax();
     }
@@ -139,11 +141,11 @@ public final class BacklogWindow implements TurnTaker {
             Optional<RelativePath> directory = entry == null
                             || !(entry.content() instanceof Content.File)
                             || backlog.since(id) == null
-                            || steps.isHopeless(id)
+                            || problems.isHopeless(id)
                     ? Optional.empty()
                     : directories.computeIfAbsent(
                             entry.parent(), parent -> catalog.read(view -> Optional.ofNullable(view.path(parent))));
-            deferred.addPending(takeOut(position, entry, steps.refusal(id)), directory);
+            deferred.addPending(takeOut(position, entry, problems.refusal(id)), directory);
         }
     }
 
@@ -164,7 +166,7 @@ public final class BacklogWindow implements TurnTaker {
 
     private DeferredEntries.Deferred takeOut(Position position, @Nullable Entry entry, Optional<Problem> refusal) {
         EntryId id = position.id();
-        DeferredEntries.Followers followers = steps.isOpen(id, refusal)
+        DeferredEntries.Followers followers = problems.isOpen(id, refusal)
                 ? DeferredEntries.Followers.NONE
                 : DeferredEntries.Followers.of(entry, index.main(id));
         OptionalInt ordered = steps.order().isPassedOver(id) ? OptionalInt.empty() : agreed.orderedKey(id);
@@ -209,7 +211,9 @@ public final class BacklogWindow implements TurnTaker {
             return Set.of();
         }
         Set<Position> before = idle;
-        idle = entries.stream().filter(entry -> !steps.isUnderWay(entry.id())).collect(Collectors.toSet());
+        idle = entries.stream()
+                .filter(entry -> !problems.isUnderWay(entry.id()))
+                .collect(Collectors.toSet());
         reviewedNanos = nowNanos;
         return backlog.isPlanDue() ? idle.stream().filter(before::contains).collect(Collectors.toSet()) : idle;
     }
@@ -228,7 +232,7 @@ public final class BacklogWindow implements TurnTaker {
         int links = 0;
         for (Position position : blocked) {
             EntryId id = position.id();
-            Optional<Problem> refusal = steps.refusal(id);
+            Optional<Problem> refusal = problems.refusal(id);
             Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
             boolean isLink = entry != null && entry.content() instanceof Content.Symlink;
             if (isLink

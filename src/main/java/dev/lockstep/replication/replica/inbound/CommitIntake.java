@@ -14,7 +14,8 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -53,15 +54,21 @@ public final class CommitIntake {
     private volatile boolean isClosed;
 
     public CommitIntake(
-            SharedState shared, OpenProposals proposals, StepRetries retries, Executor loop, LongSupplier clock) {
-        this.node = shared.cluster().node();
+            NodeId node,
+            FolderTrees trees,
+            ContentStore contents,
+            OpenProposals proposals,
+            StepRetries retries,
+            Executor loop,
+            LongSupplier clock) {
+        this.node = node;
         this.clock = clock;
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.contents = shared.stores().contents();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.contents = contents;
         this.proposals = proposals;
         this.retries = retries;
-        this.backlog = shared.backlog();
+        this.backlog = trees.backlog();
         this.loop = loop;
     }
 
@@ -100,7 +107,7 @@ public final class CommitIntake {
             keepMovedAlong(applied);
         }
         // Failed steps may succeed now.
-        applied.touched().forEach(retries::renew);
+        applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
         backlog.positions().take(applied, id -> backlog.isComplete() && !backlog.contains(id));
         backlog.touched(
                 applied.touched(), applied.logIndex(), applied.operation().map(OperationId::node));
@@ -149,7 +156,7 @@ public final class CommitIntake {
                 if (bytes == null
                         && !deleted.contains(old.content())
                         && !contents.inFolder().isRecorded(old.entry(), old.content())) {
-                    contents.stagedToHistory(digest);
+                    contents.staged().moveToHistory(digest);
                 } else if (bytes != null && index.byContent(digest, 1).isEmpty()) {
                     contents.keepHistory(digest, bytes);
                 }
@@ -167,7 +174,7 @@ public final class CommitIntake {
             for (var one = contents.inline().takeSurplus();
                     one != null;
                     one = contents.inline().takeSurplus()) {
-                if (!contents.stands(one.getKey())) {
+                if (!contents.isOnDisk(one.getKey())) {
                     contents.keepHistory(one.getKey(), one.getValue());
                 }
             }

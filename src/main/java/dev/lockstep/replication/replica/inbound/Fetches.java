@@ -8,6 +8,7 @@ import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.content.space.WriteRefused;
 import dev.lockstep.replication.materialize.StepResult;
+import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.SmallContents;
@@ -48,14 +49,14 @@ final class Fetches {
     private final Deque<Content.File> small = new ArrayDeque<>();
     private final Deque<Content.File> alone = new ArrayDeque<>();
     /// Subjects whose contents are being copied to another disk.
-    private final Set<Object> copying = new HashSet<>();
+    private final Set<RetryKey> copying = new HashSet<>();
     private int aloneUnderWay;
     private long requestedBytes;
     private long arrivedBytes;
     private long handledIndex;
 
-    /// @param subjects of [StepRetries]
-    private record Wanted(RelativePath path, Set<Object> subjects) {}
+    /// @param keys of [StepRetries]
+    private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
     Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
         this.contents = contents;
@@ -65,10 +66,10 @@ final class Fetches {
     }
 
     /// Whether the content is being fetched. If it is, the subject is tried again afterwards.
-    boolean joinFetch(Content.File content, Object subject) {
+    boolean joinFetch(Content.File content, RetryKey key) {
         Wanted wanted = waiting.get(content);
         if (wanted != null) {
-            wanted.subjects().add(subject);
+            wanted.keys().add(key);
         }
         return wanted != null;
     }
@@ -87,15 +88,14 @@ final class Fetches {
         return waiting.size() >= WAITING_MAX;
     }
 
-    void add(StepResult.Missing missing, Object subject) {
+    void add(StepResult.Missing missing, RetryKey key) {
         missing.copy()
                 .ifPresentOrElse(
-                        copy -> copy(copy, missing.path(), subject),
-                        () -> fetch(missing.content(), missing.path(), subject));
+                        copy -> copy(copy, missing.path(), key), () -> fetch(missing.content(), missing.path(), key));
     }
 
-    private void copy(Staging.Copy copy, RelativePath path, Object subject) {
-        if (!copying.add(subject)) {
+    private void copy(Staging.Copy copy, RelativePath path, RetryKey key) {
+        if (!copying.add(key)) {
             return;
         }
         Supplier<Optional<IOException>> making = () -> {
@@ -107,22 +107,22 @@ final class Fetches {
             }
         };
         background.run(making, refused -> {
-            copying.remove(subject);
+            copying.remove(key);
             if (refused.isPresent()) {
-                retries.failed(subject);
-                retries.explain(subject, path, String.valueOf(refused.get().getMessage()));
+                retries.failed(key);
+                retries.explain(key, path, String.valueOf(refused.get().getMessage()));
             } else {
                 copy.made();
-                retries.retryNow(subject);
+                retries.retryNow(key);
             }
         });
     }
 
     /// Does nothing if it [#isFull].
-    void fetch(Content.File content, RelativePath path, Object subject) {
+    void fetch(Content.File content, RelativePath path, RetryKey key) {
         boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
-        if (!joinFetch(content, subject) && !isFull()) {
-            waiting.put(content, new Wanted(path, new HashSet<>(Set.of(subject))));
+        if (!joinFetch(content, key) && !isFull()) {
+            waiting.put(content, new Wanted(path, new HashSet<>(Set.of(key))));
             (isSmall ? small : alone).add(content);
         }
     }
@@ -154,7 +154,7 @@ final class Fetches {
         while (aloneUnderWay < ALONE_MAX && !alone.isEmpty()) {
             Content.File content = alone.removeFirst();
             Wanted wanted = Objects.requireNonNull(waiting.get(content));
-            if (wanted.subjects().stream().noneMatch(retries::isWaiting)) {
+            if (wanted.keys().stream().noneMatch(retries::isWaiting)) {
                 waiting.remove(content);
                 continue;
             }
@@ -163,8 +163,8 @@ final class Fetches {
                     .whenComplete((_, failure) -> background.loop().execute(() -> {
                         aloneUnderWay--;
                         reason(content, failure)
-                                .ifPresent(why ->
-                                        wanted.subjects().forEach(one -> retries.explain(one, wanted.path(), why)));
+                                .ifPresent(
+                                        why -> wanted.keys().forEach(one -> retries.explain(one, wanted.path(), why)));
                         ended(content, failure == null);
                         request();
                     }));
@@ -197,15 +197,15 @@ final class Fetches {
     }
 
     private void ended(Content.File content, boolean isThere) {
-        Set<Object> subjects = Objects.requireNonNull(waiting.remove(content)).subjects();
-        boolean isNeeded = subjects.stream().anyMatch(retries::isWaiting);
+        Set<RetryKey> keys = Objects.requireNonNull(waiting.remove(content)).keys();
+        boolean isNeeded = keys.stream().anyMatch(retries::isWaiting);
         if (!isThere) {
-            subjects.forEach(retries::notFetched);
+            keys.forEach(retries::notFetched);
         } else if (isNeeded) {
-            subjects.forEach(retries::retryNow);
+            keys.forEach(retries::retryNow);
         } else {
             try {
-                contents.stagedToHistory(content.digest());
+                contents.staged().moveToHistory(content.digest());
             } catch (IOException staysStaged) {
                 log.atDebug().addKeyValue("cause", staysStaged.toString()).log("unneeded content stays staged");
             }

@@ -16,10 +16,12 @@ import dev.lockstep.replication.order.UnplannedChanges;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.LongFiles;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.inbound.RemoteChanges.Lacking;
+import dev.lockstep.replication.transfer.PeerContents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,7 +43,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     /// The pause between two passes that no event has caused, as a multiple of their duration.
     private static final int PAUSE = 10;
 
-    private final SharedState shared;
+    private final FolderTrees trees;
     private final Backlog backlog;
     private final FolderIndex index;
     private final StepRetries retries;
@@ -65,13 +67,13 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
     public record HeldEntry(PendingChange<Lacking> change, OrderVerdict.Hold hold) {}
 
-    public PlacingOrder(SharedState shared, StepRetries retries, LongSupplier clock) {
-        this.shared = shared;
-        this.backlog = shared.backlog();
-        this.index = shared.stores().index();
+    public PlacingOrder(FolderTrees trees, PeerContents peers, StepRetries retries, LongSupplier clock) {
+        this.trees = trees;
+        this.backlog = trees.backlog();
+        this.index = trees.index();
         this.retries = retries;
         this.clock = clock;
-        this.longFiles = new LongFiles<>(shared.cluster().peers()::fetchingSpeed);
+        this.longFiles = new LongFiles<>(peers::fetchingSpeed);
     }
 
     /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no hold ends by itself.
@@ -83,15 +85,15 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
     @Override
     public HoldReason withoutStep(EntryId id) {
-        if (retries.isExplained(id)) {
-            return retries.obstacle(id);
+        if (retries.isExplained(RetryKey.of(id))) {
+            return retries.obstacle(RetryKey.of(id));
         }
-        return retries.isPaused(id) ? HoldReason.FETCHING : unplanned.reason(id);
+        return retries.isPaused(RetryKey.of(id)) ? HoldReason.FETCHING : unplanned.reason(id);
     }
 
     @Override
     public boolean isHopeless(EntryId id) {
-        return retries.isHopeless(id);
+        return retries.isHopeless(RetryKey.of(id));
     }
 
     @Override
@@ -160,7 +162,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             comparingSinceNanos = backlog.isComplete()
                     ? OptionalLong.empty()
                     : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
-            this.changes = new RemoteChanges(shared, plan, PlacingOrder.this, begunNanos);
+            this.changes = new RemoteChanges(trees, plan, PlacingOrder.this, begunNanos);
         }
 
         /// Adds a step on the folder.
@@ -218,7 +220,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                 boolean isSlow = slow.contains(change.subject().id())
                         || (known.has(HoldReason.NOT_PLANNED)
                                 && OrderRules.isOverdue(known, begunNanos)
-                                && !shared.observation().isComplete());
+                                && !trees.observation().isComplete());
                 return isSlow ? known.with(PendingChange.Pace.SLOW) : known;
             });
             pending.addAll(changes.skipped(pending));
@@ -228,7 +230,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         }
 
         private void addWithoutStep(EntryId id) {
-            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !retries.isPaused(id));
+            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !retries.isPaused(RetryKey.of(id)));
             if (isOfInterest && described.add(id)) {
                 changes.describe(new Lacking(id, changes.entry(id), index.main(id), null))
                         .ifPresent(pending::add);
@@ -312,8 +314,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             nextNanos = retryAt.isPresent()
                     ? OptionalLong.of(retryAt.getAsLong() + (PAUSE + 1) * (nowNanos - begunNanos))
                     : retryAt;
-            boolean isComplete = shared.observation().isComplete()
-                    && backlog.deleted().held().isEmpty();
+            boolean isComplete =
+                    trees.observation().isComplete() && backlog.deleted().held().isEmpty();
             return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos);
         }
     }

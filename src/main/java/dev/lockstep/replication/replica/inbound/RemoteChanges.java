@@ -30,7 +30,7 @@ import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.CommitPositions;
 import dev.lockstep.replication.replica.core.DeferredEntries;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the facts about the committed changes that this folder lacks, for one plan. Decides nothing.
 final class RemoteChanges {
-    private final SharedState shared;
+    private final FolderTrees trees;
     private final Backlog backlog;
     private final FolderIndex index;
     private final Observation observation;
@@ -82,11 +82,11 @@ final class RemoteChanges {
             @Nullable IndexRecord record,
             @Nullable Step step) {}
 
-    RemoteChanges(SharedState shared, Reconciler.Plan plan, Conditions conditions, long nowNanos) {
-        this.shared = shared;
-        this.backlog = shared.backlog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
+    RemoteChanges(FolderTrees trees, Reconciler.Plan plan, Conditions conditions, long nowNanos) {
+        this.trees = trees;
+        this.backlog = trees.backlog();
+        this.index = trees.index();
+        this.observation = trees.observation();
         this.plan = plan;
         this.conditions = conditions;
         this.nowNanos = nowNanos;
@@ -95,7 +95,7 @@ final class RemoteChanges {
     @Nullable
     Entry entry(EntryId id) {
         return plan.entries()
-                .computeIfAbsent(id, _ -> shared.stores().catalog().read(view -> Optional.ofNullable(view.entry(id))))
+                .computeIfAbsent(id, _ -> trees.catalog().read(view -> Optional.ofNullable(view.entry(id))))
                 .orElse(null);
     }
 
@@ -114,13 +114,13 @@ final class RemoteChanges {
         boolean isRemoval = entry == null || lacking.step() instanceof Step.Remove;
         Optional<RelativePath> here = record == null ? Optional.empty() : localPath(record.diskName());
         Optional<RelativePath> path =
-                entry == null || isRemoval ? here : shared.agreed().of(entry);
+                entry == null || isRemoval ? here : trees.agreed().of(entry);
         if (path.isEmpty()) {
             return Optional.empty();
         }
-        Optional<RelativePath> ordered = shared.agreed()
+        Optional<RelativePath> ordered = trees.agreed()
                 .orderedAbove(path.get())
-                .or(() -> here.filter(one -> !one.equals(path.get())).flatMap(shared.agreed()::orderedAbove));
+                .or(() -> here.filter(one -> !one.equals(path.get())).flatMap(trees.agreed()::orderedAbove));
         boolean isRemovedLater = lacking.step() == null && isRemoval;
         if (isRemovedLater && ordered.isEmpty()) {
             // Nothing waits for it.
@@ -200,9 +200,7 @@ final class RemoteChanges {
             return isAbove;
         }
         EntryId parent = directory == null ? EntryId.ROOT : directory.id();
-        return shared.stores()
-                .catalog()
-                .read(view -> view.child(parent, gone.diskName().name()) != null);
+        return trees.catalog().read(view -> view.child(parent, gone.diskName().name()) != null);
     }
 
     /// The plan lets a symlink wait for the files of its target. Here the target only explains why it has no step.
@@ -212,7 +210,7 @@ final class RemoteChanges {
         if (entry == null || !(entry.content() instanceof Content.Symlink)) {
             return new Place(path, ordered);
         }
-        LinkTargets targets = shared.stores().linkTargets();
+        LinkTargets targets = trees.linkTargets();
         return new Place(
                 path,
                 ordered,
@@ -264,7 +262,7 @@ final class RemoteChanges {
     private boolean isChangedHere(Lacking lacking) {
         Entry entry = lacking.entry();
         IndexRecord record = lacking.record();
-        ProposedFiles undecided = shared.disk().undecided();
+        ProposedFiles undecided = trees.disk().undecided();
         if (record != null || entry == null) {
             return record != null
                     && (observation.isDiffering(record.inode())

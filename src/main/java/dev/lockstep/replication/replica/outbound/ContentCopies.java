@@ -80,13 +80,13 @@ public final class ContentCopies {
     private record Refusal(RelativePath path, String reason, long atNanos) {}
 
     @FunctionalInterface
-    interface Ended {
+    public interface Ended {
         /// @param failure null if a majority has the content
         void accept(IndexRecord file, RelativePath path, @Nullable Throwable failure);
     }
 
     /// @param ended called on the control loop after each copy
-    ContentCopies(PeerContents peers, ContentStore contents, Executor loop, LongSupplier clock, Ended ended) {
+    public ContentCopies(PeerContents peers, ContentStore contents, Executor loop, LongSupplier clock, Ended ended) {
         this.clock = clock;
         this.peers = peers;
         this.contents = contents;

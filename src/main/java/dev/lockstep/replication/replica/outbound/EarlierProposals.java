@@ -10,7 +10,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.reconcile.ProposedFiles;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,12 +32,12 @@ final class EarlierProposals {
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
 
     /// @param changed receives each file of a proposal that is decided
-    EarlierProposals(SharedState shared, Outcomes records, Consumer<IndexRecord> changed) {
-        this.node = shared.cluster().node();
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.files = shared.disk().undecided();
+    EarlierProposals(NodeId node, FolderTrees trees, Outcomes records, Consumer<IndexRecord> changed) {
+        this.node = node;
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.files = trees.disk().undecided();
         this.records = records;
         this.changed = changed;
     }

@@ -239,7 +239,7 @@ final class Lineup {
         private boolean append(int group, List<Step.ProposedChange> changes) {
             int bytes = 0;
             for (Step.ProposedChange change : changes) {
-                bytes += OpenProposals.contentBytes(change);
+                bytes += QueuedChanges.contentBytes(change);
             }
             Integer begun = unitOf.get(group);
             boolean fits = !units.isEmpty()

@@ -16,7 +16,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.core.UndoneLineCodec;
 import dev.lockstep.replication.scan.compare.Background;
@@ -80,12 +80,13 @@ public final class LocalChangePolicy implements TurnTaker {
 
     private record Failed(long retryAtNanos, Runnable withdraw) {}
 
-    public LocalChangePolicy(SharedState shared, Background background, LongSupplier clock) {
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.locations = shared.locations();
-        this.undone = shared.stores().undone();
-        this.lost = shared.stores().contents().lost();
+    public LocalChangePolicy(
+            FolderTrees trees, UndoneFiles undone, UnheldContents lost, Background background, LongSupplier clock) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.locations = trees.locations();
+        this.undone = undone;
+        this.lost = lost;
         this.background = background;
         this.clock = clock;
     }
@@ -99,7 +100,7 @@ public final class LocalChangePolicy implements TurnTaker {
         return precedence == Precedence.LOG;
     }
 
-    boolean isUndoing() {
+    public boolean isUndoing() {
         return precedence == Precedence.THEIRS;
     }
 

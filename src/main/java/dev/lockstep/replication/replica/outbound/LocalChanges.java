@@ -19,14 +19,15 @@ import dev.lockstep.replication.order.PendingChange.Place;
 import dev.lockstep.replication.order.PendingChange.Span;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.LongFiles;
-import dev.lockstep.replication.replica.core.SharedState;
 import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.UnscannedFiles;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.transfer.PeerContents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the facts about the changes in this folder that are still to be proposed, as far as no plan is needed for
 /// them. Decides nothing. Owned by the control loop.
-final class LocalChanges {
+public final class LocalChanges {
     /// The subject of a change that has no file.
     static final Inode NO_FILE = Inode.ASIDE;
 
@@ -70,15 +71,19 @@ final class LocalChanges {
     /// @param position empty until then
     private record Noticed(long sinceNanos, long after, long drain, Optional<Completion> position) {}
 
-    LocalChanges(SharedState shared, CloseOrder order, OpenProposals proposals) {
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.scans = shared.scans();
-        this.backlog = shared.backlog();
+    public LocalChanges(FolderTrees trees, Scans scans, PeerContents peers, CloseOrder order, OpenProposals proposals) {
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.scans = scans;
+        this.backlog = trees.backlog();
         this.order = order;
         this.proposals = proposals;
-        this.targets = shared.stores().linkTargets();
-        this.longFiles = new LongFiles<>(shared.cluster().peers()::sendingSpeed);
+        this.targets = trees.linkTargets();
+        this.longFiles = new LongFiles<>(peers::sendingSpeed);
+    }
+
+    CloseOrder order() {
+        return order;
     }
 
     /// Looks at all changes. The result is valid until the next comparison.

@@ -1,7 +1,7 @@
 package dev.lockstep.replication.replica.outbound;
 
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.replica.recovery.FolderAge;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// to roll the cluster back, which proposes everything. A disk that the index has never known is restored without
 /// asking. If a scan finds no difference, there is nothing to decide. Owned by the control loop.
 public final class OlderDisks implements TurnTaker {
-    private final SharedState shared;
+    private final FolderTrees trees;
     private final FolderAge age;
     private final DeletionGuard guard;
     private final Scans scans;
@@ -37,16 +37,17 @@ public final class OlderDisks implements TurnTaker {
 
     /// @param barrier scans the folder, and completes once the changes in it are decided
     public OlderDisks(
-            SharedState shared,
+            FolderTrees trees,
+            Scans scans,
             FolderAge age,
             OpenProposals proposals,
             LocalChangePolicy localChanges,
             FirstTurn first,
             Supplier<CompletableFuture<Void>> barrier) {
-        this.shared = shared;
+        this.trees = trees;
         this.age = age;
-        this.guard = shared.disk().guard();
-        this.scans = shared.scans();
+        this.guard = trees.disk().guard();
+        this.scans = scans;
         this.proposals = proposals;
         this.localChanges = localChanges;
         this.first = first;
@@ -102,7 +103,7 @@ public final class OlderDisks implements TurnTaker {
         } else if (outdated != null) {
             boolean wasRead = isJournalRead;
             isJournalRead = outdated.read();
-            shared.backlog().planIf(isJournalRead && !wasRead);
+            trees.backlog().planIf(isJournalRead && !wasRead);
         } else if (mayRestore()) {
             beginRestore();
         }
@@ -115,7 +116,7 @@ public final class OlderDisks implements TurnTaker {
     }
 
     private boolean isFolderAsRecorded() {
-        Observation observation = shared.observation();
+        Observation observation = trees.observation();
         return !scans.isWalking() && scans.size() == 0 && observation.isComplete() && !observation.isAnyDiffering();
     }
 
@@ -126,7 +127,7 @@ public final class OlderDisks implements TurnTaker {
     }
 
     private void beginRestore() {
-        OutdatedFiles files = new OutdatedFiles(shared, age.older());
+        OutdatedFiles files = new OutdatedFiles(age.node(), trees, age.older());
         outdated = files;
         isJournalRead = false;
         var _ = barrier.get().thenRun(() -> {
@@ -159,6 +160,6 @@ public final class OlderDisks implements TurnTaker {
         isRestoreOrdered = false;
         endRestore();
         guard.endHaltForAge();
-        shared.backlog().planIf(true);
+        trees.backlog().planIf(true);
     }
 }

@@ -18,7 +18,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.recovery.FolderAge;
 import dev.lockstep.replication.scan.observed.HeapBounds;
 import java.util.ArrayList;
@@ -58,13 +58,13 @@ final class OutdatedFiles {
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
     /// @param disks by device; not empty
-    OutdatedFiles(SharedState shared, Map<Long, FolderAge.Older> disks) {
-        HeapBounds bounds = shared.observation().bounds();
-        this.catalog = shared.stores().catalog();
+    OutdatedFiles(NodeId node, FolderTrees trees, Map<Long, FolderAge.Older> disks) {
+        HeapBounds bounds = trees.observation().bounds();
+        this.catalog = trees.catalog();
 
-        this.self = shared.cluster().node();
+        this.self = node;
         this.disks = Map.copyOf(disks);
-        this.untilIndex = shared.backlog().handledIndex();
+        this.untilIndex = trees.backlog().handledIndex();
         this.superseded = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.unlisted = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());

@@ -16,7 +16,8 @@ import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.scan.Scans;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Finds the obstacles of planned changes that are not about their order: deletions that the [DeletionGuard] halts, new
 /// files before the ignore rules are known, and renames that wait for a log or a directory. Owned by the control loop.
-final class ProposalChecks {
+public final class ProposalChecks {
     /// The longest that a plan waits for the last lines of a rotated log.
     private static final long ROTATION_NANOS_MAX = 2_000_000_000L;
 
@@ -53,18 +54,19 @@ final class ProposalChecks {
     /// Since when a rotation waits; empty if none does.
     private OptionalLong rotatedNanos = OptionalLong.empty();
 
-    ProposalChecks(SharedState shared, OpenProposals proposals, StepRetries retries, FirstTurn first) {
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.locations = shared.locations();
+    public ProposalChecks(
+            FolderTrees trees, Scans scans, OpenProposals proposals, StepRetries retries, FirstTurn first) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.locations = trees.locations();
         this.proposals = proposals;
-        this.scans = shared.scans();
-        this.guard = shared.disk().guard();
-        this.rules = shared.disk().rules();
+        this.scans = scans;
+        this.guard = trees.disk().guard();
+        this.rules = trees.disk().rules();
         this.retries = retries;
         this.first = first;
-        this.backlog = shared.backlog();
+        this.backlog = trees.backlog();
     }
 
     /// @param groups changes that belong into one proposal; they share their obstacle
@@ -154,7 +156,7 @@ final class ProposalChecks {
                     && record != null
                     && !item.hasContentOf(record)
                     && LocalChanges.isRotated(item, record)
-                    && (!item.isRead() || !proposals.ensureCopied(proposed))) {
+                    && (!item.isRead() || !proposals.contents().ensureCopied(proposed))) {
                 return true;
             }
         }
@@ -186,7 +188,7 @@ final class ProposalChecks {
         return record != null
                 && (record.revision().equals(agreed.revision())
                         || observation.item(record.inode()) == null
-                        || retries.refusal(agreed.id()).isPresent());
+                        || retries.refusal(RetryKey.of(agreed.id())).isPresent());
     }
 
     /// The ignore rules may be newer than the scan. While they are not known, new files wait.

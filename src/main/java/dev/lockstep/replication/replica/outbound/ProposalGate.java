@@ -18,8 +18,8 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
-import dev.lockstep.replication.replica.core.SharedState;
-import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.scan.CloseOrder;
@@ -52,9 +52,10 @@ public final class ProposalGate implements TurnTaker {
     /// The pause between two passes that no event has caused, as a multiple of their duration.
     private static final int PAUSE = 10;
 
-    private final SharedState shared;
+    private final FolderTrees trees;
     private final Backlog backlog;
     private final Observation observation;
+    private final StageTimes times;
     private final CloseOrder order;
     private final OpenProposals proposals;
     private final LocalChanges changes;
@@ -91,19 +92,21 @@ public final class ProposalGate implements TurnTaker {
     }
 
     public ProposalGate(
-            SharedState shared,
-            CloseOrder order,
+            FolderTrees trees,
+            StageTimes times,
+            LocalChanges changes,
+            ProposalChecks checks,
             OpenProposals proposals,
-            StepRetries retries,
             FirstTurn first,
             OlderDisks older) {
-        this.shared = shared;
-        this.backlog = shared.backlog();
-        this.observation = shared.observation();
-        this.order = order;
+        this.trees = trees;
+        this.backlog = trees.backlog();
+        this.observation = trees.observation();
+        this.times = times;
+        this.order = changes.order();
         this.proposals = proposals;
-        this.changes = new LocalChanges(shared, order, proposals);
-        this.checks = new ProposalChecks(shared, proposals, retries, first);
+        this.changes = changes;
+        this.checks = checks;
         this.older = older;
         this.first = first;
     }
@@ -136,7 +139,7 @@ public final class ProposalGate implements TurnTaker {
     ///
     /// @return see [Reconciler.Scope#held]
     public Set<Inode> select() {
-        long nowNanos = shared.times().nowNanos();
+        long nowNanos = times.nowNanos();
         Selection next = new Selection(changes.survey(nowNanos));
         OrderPass<Inode> pass = ProposalRound.pass(next.survey.changes(), nowNanos);
         SequencedMap<RelativePath, Content.File> overdue = new LinkedHashMap<>();
@@ -159,7 +162,7 @@ public final class ProposalGate implements TurnTaker {
         overdue.sequencedValues().reversed().forEach(proposals.copies()::hurry);
         backlog.rest(next.resting);
         isCrowded = fresh >= CROWD;
-        next.tookNanos = shared.times().nowNanos() - nowNanos;
+        next.tookNanos = times.nowNanos() - nowNanos;
         selection = next;
         return next.held;
     }
@@ -194,8 +197,8 @@ public final class ProposalGate implements TurnTaker {
             return false;
         }
         proposals.copies().keep(content);
-        IndexRecord record = file.isNew() ? null : shared.stores().index().record(item.inode());
-        return proposals.lacksCopy(content)
+        IndexRecord record = file.isNew() ? null : trees.index().record(item.inode());
+        return proposals.contents().lacksCopy(content)
                 && !proposals.copies().isCopying(content)
                 && (record == null || !item.hasContentOf(record));
     }
@@ -204,14 +207,14 @@ public final class ProposalGate implements TurnTaker {
 
     /// @param isFollowed whether another plan follows at once
     public void propose(Reconciler.Plan plan, boolean isFollowed) {
-        long nowNanos = shared.times().nowNanos();
+        long nowNanos = times.nowNanos();
         Selection selected = Objects.requireNonNull(selection);
         selection = null;
         List<List<Step.ProposedChange>> groups = older.admit(plan.steps().stream()
                 .filter(Step.Propose.class::isInstance)
                 .map(step -> ((Step.Propose) step).changes())
                 .toList());
-        Lineup lineup = new Lineup(groups, shared.stores().index());
+        Lineup lineup = new Lineup(groups, trees.index());
         groups.forEach(group -> Lineup.files(group).forEach(file -> selected.survey.add(file, true)));
         Map<Inode, HoldReason> obstacles = checks.obstacles(groups, nowNanos);
         PlannedChanges planned = new PlannedChanges(
@@ -236,7 +239,7 @@ public final class ProposalGate implements TurnTaker {
             for (Inode inode : Lineup.files(group)) {
                 ClosedFile file = selected.survey.closed(inode).orElse(null);
                 if (file != null && timed.add(inode)) {
-                    shared.times().proposed(inode, file.path(), file.queuedNanos());
+                    times.proposed(inode, file.path(), file.queuedNanos());
                 }
             }
             proposals.add(group);
@@ -256,7 +259,7 @@ public final class ProposalGate implements TurnTaker {
                         : null;
                 if (file != null
                         && !refused.contains(file)
-                        && !proposals.ensureCopied(change)
+                        && !proposals.contents().ensureCopied(change)
                         && !survey.goesWithoutContent(file)) {
                     uncopied.add(file);
                 }
@@ -269,12 +272,11 @@ public final class ProposalGate implements TurnTaker {
     /// end of a scan, which may take long, and then it counts as a slow file.
     private Optional<PendingChange<Inode>> withoutStep(
             PendingChange<Inode> change, Reconciler.Plan plan, long nowNanos) {
-        if (shared.disk().guard().isHaltedForAge()) {
+        if (trees.disk().guard().isHaltedForAge()) {
             return Optional.of(change.heldBy(HoldReason.HALTED));
         }
         boolean isLate = !observation.isComplete() && OrderRules.isOverdue(change, nowNanos);
-        IndexRecord record =
-                isLate || plan.isPartial() ? shared.stores().index().record(change.subject()) : null;
+        IndexRecord record = isLate || plan.isPartial() ? trees.index().record(change.subject()) : null;
         if (record != null
                 && plan.isPartial()
                 && change.kind() == ChangeKind.DELETION
@@ -308,7 +310,7 @@ public final class ProposalGate implements TurnTaker {
         }
         backlog.planIf(
                 unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
-        long nowNanos = shared.times().nowNanos();
+        long nowNanos = times.nowNanos();
         long waitNanos = Math.min(PASS_NANOS_MAX, round.retryAt().orElse(nowNanos + PASS_NANOS_MAX) - nowNanos);
         nextNanos = held.isEmpty()
                 ? OptionalLong.empty()

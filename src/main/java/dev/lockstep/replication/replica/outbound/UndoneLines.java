@@ -3,10 +3,12 @@ package dev.lockstep.replication.replica.outbound;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Proposal;
+import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.NameHistory;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.disk.content.UnsentLines;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.ClusterLink;
+import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.core.UndoneLineCodec;
 import dev.lockstep.replication.scan.compare.Background;
@@ -31,7 +33,8 @@ public final class UndoneLines implements TurnTaker {
 
     private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
 
-    private final SharedState shared;
+    private final Catalog catalog;
+    private final ClusterLink cluster;
     private final LongSupplier clock;
     private final UnsentLines unsent;
     private final OpenProposals proposals;
@@ -43,10 +46,16 @@ public final class UndoneLines implements TurnTaker {
     /// @param changes those of the batch that the catalog lacks
     private record Loaded(UnsentLines.Batch batch, List<Change.Undone> changes) {}
 
-    public UndoneLines(SharedState shared, OpenProposals proposals, Background background, LongSupplier clock) {
-        this.shared = shared;
+    public UndoneLines(
+            FolderStores stores,
+            ClusterLink cluster,
+            OpenProposals proposals,
+            Background background,
+            LongSupplier clock) {
+        this.catalog = stores.catalog();
+        this.cluster = cluster;
         this.clock = clock;
-        this.unsent = shared.stores().undone().unsent();
+        this.unsent = stores.undone().unsent();
         this.proposals = proposals;
         this.background = background;
         this.dueNanos = clock.getAsLong();
@@ -90,19 +99,15 @@ public final class UndoneLines implements TurnTaker {
 
     /// Otherwise each attempt would add an empty change to the log.
     private boolean isReadByAll(Change.Undone change) {
-        return UndoneLineCodec.decode(shared.cluster().encoder().apply(UndoneLineCodec.proposal(change)))
+        return UndoneLineCodec.decode(cluster.encoder().apply(UndoneLineCodec.proposal(change)))
                 .isPresent();
     }
 
     /// The last run may have ended between the commit of a line and its removal from the queue.
     private boolean isRecorded(Change.Undone change) {
-        return shared
-                .stores()
-                .catalog()
-                .read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX))
-                .stream()
+        return catalog.read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
-                        && line.by().node().equals(shared.cluster().node()))
+                        && line.by().node().equals(cluster.node()))
                 .flatMap(line -> line.state().stream())
                 .anyMatch(state -> state.content().equals(change.content())
                         && state.attributes().mtimeNanos()

@@ -10,6 +10,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.content.UndoneFiles;
@@ -24,7 +25,9 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.ClusterLink;
+import dev.lockstep.replication.replica.core.FolderStores;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.UndoneLineCodec;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -99,18 +102,19 @@ public final class AfterPowerLoss {
         CONFLICT_COPY
     }
 
-    public AfterPowerLoss(PowerLoss loss, SharedState shared, WaitingChanges waiting) {
+    public AfterPowerLoss(
+            PowerLoss loss, FolderTrees trees, FolderStores stores, ClusterLink cluster, WaitingChanges waiting) {
         this.waiting = waiting;
-        this.undone = shared.stores().undone();
+        this.undone = stores.undone();
         this.loss = loss;
-        this.self = shared.cluster().node();
-        this.catalog = shared.stores().catalog();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.folder = shared.stores().root();
-        this.locations = shared.locations();
-        this.contents = shared.stores().contents();
-        this.peers = shared.cluster().peers();
+        this.self = cluster.node();
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.folder = stores.root();
+        this.locations = trees.locations();
+        this.contents = stores.contents();
+        this.peers = cluster.peers();
         this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 
@@ -228,7 +232,7 @@ public final class AfterPowerLoss {
     }
 
     private void restoreBeginning(Content.File old, Content.File longer) {
-        try (OpenContent open = contents.openUnverified(longer.digest())) {
+        try (OpenContent open = contents.open(longer.digest(), ContentCheck.NONE)) {
             if (open != null && open.beginsWith(old)) {
                 contents.keepHistory(old.digest(), open.first(old.sizeBytes()));
             }
@@ -427,14 +431,14 @@ public final class AfterPowerLoss {
                 || whole.equals(item.content())) {
             return found;
         }
-        try (OpenContent own = contents.openVerified(whole)) {
+        try (OpenContent own = contents.open(whole.digest(), ContentCheck.ALL_BYTES)) {
             if (own != null) {
                 return found;
             }
             Futures.await(peers.fetch(whole, Optional.empty()), Duration.ofSeconds(FETCH_SECONDS_MAX));
             Optional<HistoryRecord> proven = revision(item, path);
             if (!found.get().isCurrent()) {
-                contents.stagedToHistory(whole.digest());
+                contents.staged().moveToHistory(whole.digest());
             }
             return proven;
         } catch (IOException unavailable) {
@@ -505,7 +509,7 @@ public final class AfterPowerLoss {
     private boolean isPart(FolderRoot root, RelativePath path, Stamp stamp, Content.File whole, Attributes agreed) {
         boolean isSameTime = stamp.sizeBytes() <= whole.sizeBytes() && stamp.mtimeNanos() == agreed.mtimeNanos();
         try (FileHandle file = root.openRead(path);
-                OpenContent open = contents.openUnverified(whole.digest())) {
+                OpenContent open = contents.open(whole.digest(), ContentCheck.NONE)) {
             // Compare bytes if possible: two files can have the same modification time. A damaged copy counts as none.
             // It may be this very file, if the loss has left it the stamp of its record.
             return open == null

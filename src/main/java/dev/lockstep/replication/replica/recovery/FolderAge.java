@@ -63,6 +63,11 @@ public final class FolderAge {
         this.node = node;
     }
 
+    /// Returns the node that the folder belongs to.
+    public NodeId node() {
+        return node;
+    }
+
     /// The disks that were found to be older, by device.
     public Map<Long, Older> older() {
         return Collections.unmodifiableMap(older);

@@ -22,9 +22,10 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.TakenOut;
-import dev.lockstep.replication.replica.core.SharedState;
+import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,16 +54,16 @@ public final class Leftovers {
     private final DoubtfulFiles doubtful;
     private final Scans scans;
 
-    public Leftovers(SharedState shared, TakenOut takenOut, DoubtfulFiles doubtful) {
-        this.root = shared.stores().root();
-        this.beside = shared.stores().staged();
-        this.index = shared.stores().index();
-        this.observation = shared.observation();
-        this.contents = shared.stores().contents();
-        this.owners = shared.disk().owners();
+    public Leftovers(FolderStores stores, ObservedFolder disk, Scans scans, TakenOut takenOut, DoubtfulFiles doubtful) {
+        this.root = stores.root();
+        this.beside = stores.staged();
+        this.index = stores.index();
+        this.observation = disk.observation();
+        this.contents = stores.contents();
+        this.owners = disk.owners();
         this.takenOut = takenOut;
         this.doubtful = doubtful;
-        this.scans = shared.scans();
+        this.scans = scans;
     }
 
     DoubtfulFiles doubtful() {
@@ -157,7 +158,7 @@ public final class Leftovers {
         boolean isBeside = file.directory().equals(beside);
         if (print.equals(name.placed())) {
             if (isBeside && content instanceof Content.File large) {
-                contents.restage(large.digest(), file.path());
+                contents.staged().restage(large.digest(), file.path());
             } else {
                 // On another disk it is only a copy.
                 remove(file);

@@ -197,7 +197,7 @@ public final class SyncPoints implements TurnTaker {
                 others.remove(digest);
             }
         }
-        released.addAll(contents.takeCopied());
+        released.addAll(contents.staged().takeCopied());
         Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, Set.copyOf(released));
         released.clear();
         long placedIndex = backlog.placedIndex();
@@ -233,7 +233,7 @@ public final class SyncPoints implements TurnTaker {
         }
         try (var _ = folder.stay()) {
             for (Map.Entry<Digest, Bytes> one : point.others().entrySet()) {
-                if (!contents.stands(one.getKey())) {
+                if (!contents.isOnDisk(one.getKey())) {
                     contents.keepHistory(one.getKey(), one.getValue());
                 }
             }
@@ -274,7 +274,7 @@ public final class SyncPoints implements TurnTaker {
             try {
                 if (contents.inline().placedIn(digest) != null
                         || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
-                    contents.dropStaged(digest);
+                    contents.staged().drop(digest);
                 }
             } catch (IOException leftBehind) {
                 log.atDebug().addKeyValue("cause", leftBehind.toString()).log("staged content not deleted");
@@ -287,7 +287,7 @@ public final class SyncPoints implements TurnTaker {
         for (Digest digest : point.released()) {
             try {
                 if (!waiting.contains(digest)) {
-                    contents.settle(digest);
+                    contents.staged().settle(digest);
                 }
             } catch (IOException stays) {
                 // It stays staged, where it is found, too.

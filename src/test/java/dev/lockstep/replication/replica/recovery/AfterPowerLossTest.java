@@ -143,7 +143,7 @@ final class AfterPowerLossTest {
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
         solo.start();
-        solo.contents().dropStaged(Digest.of(bytes));
+        solo.contents().staged().drop(Digest.of(bytes));
         solo.stop();
         Files.writeString(file, "");
 

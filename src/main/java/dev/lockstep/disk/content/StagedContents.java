@@ -1,0 +1,130 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The contents in the directory `staged`: they were received completely, and have not been written to the folder yet.
+/// Thread-safe.
+public final class StagedContents {
+    private final FolderRoot state;
+    private final RelativePath staged;
+    private final KeptFiles files;
+    private final FolderContents inFolder;
+    private final OldContents old;
+    private final CopyLeases leases;
+    private final Set<Digest> copied = ConcurrentHashMap.newKeySet();
+
+    StagedContents(
+            FolderRoot state,
+            RelativePath staged,
+            KeptFiles files,
+            FolderContents inFolder,
+            OldContents old,
+            CopyLeases leases) {
+        this.state = state;
+        this.staged = staged;
+        this.files = files;
+        this.inFolder = inFolder;
+        this.old = old;
+        this.leases = leases;
+    }
+
+    public boolean has(Digest digest) throws IOException {
+        return files.verifyOrRemove(files.stagedPath(digest), digest);
+    }
+
+    /// Whether a content is staged and durable. It may have got its name just now, from a thread that has yet to
+    /// sync the directory.
+    public boolean syncIfPresent(Digest digest) throws IOException {
+        leases.renew(digest);
+        if (!has(digest)) {
+            return false;
+        }
+        try (FileHandle file = state.openRead(files.stagedPath(digest))) {
+            file.datasync();
+            state.fsyncDirectory(staged);
+            return true;
+        } catch (FolderException failure) {
+            if (failure.errno() == Errno.NOT_FOUND) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    /// Moves a staged content to a free name in the state directory.
+    ///
+    /// @return false if the content is not staged
+    public boolean take(Digest digest, RelativePath target) throws IOException {
+        if (!has(digest)) {
+            return false;
+        }
+        try {
+            state.rename(files.stagedPath(digest), state, target, RenameMode.REPLACE);
+            return true;
+        } catch (FolderException failure) {
+            if (failure.errno() == Errno.NOT_FOUND) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    /// Moves a file of the state directory, which must hold this content, to the staged contents.
+    public void restage(Digest digest, RelativePath source) throws IOException {
+        state.chmod(source, 0600);
+        state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
+    }
+
+    /// Records that a staged content was copied to another disk. The staged file must stay until the copy is
+    /// durable, because the cluster counts on it.
+    public void markCopied(Digest digest) {
+        copied.add(digest);
+    }
+
+    /// The contents passed to [#markCopied] since the last call.
+    public Set<Digest> takeCopied() {
+        Set<Digest> taken = Set.copyOf(copied);
+        copied.removeAll(taken);
+        return taken;
+    }
+
+    public void drop(Digest digest) throws IOException {
+        state.unlinkIfThere(files.stagedPath(digest));
+    }
+
+    /// Removes a staged copy if the folder holds the content; otherwise moves it to history.
+    public void settle(Digest digest) throws IOException {
+        if (state.stat(files.stagedPath(digest)) == null) {
+            return;
+        }
+        if (inFolder.has(digest)) {
+            drop(digest);
+        } else {
+            moveToHistory(digest);
+        }
+    }
+
+    /// Moves a content that was never placed from staging to history. Does nothing if it is not staged.
+    public void moveToHistory(Digest digest) throws IOException {
+        if (state.stat(files.stagedPath(digest)) == null) {
+            return;
+        }
+        old.markUnplaced(digest);
+        try {
+            state.rename(files.stagedPath(digest), state, files.historyPath(digest), RenameMode.REPLACE);
+        } catch (FolderException failure) {
+            if (failure.errno() != Errno.NOT_FOUND) {
+                throw failure;
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import java.util.stream.Stream;
+
+/// Identifies a step across plans, so that [StepRetries] can count its failed attempts.
+public sealed interface RetryKey {
+    /// The key of a step that writes a revision of this catalog entry to the folder.
+    record OfEntry(EntryId id) implements RetryKey {}
+
+    /// The key of a step that moves, changes or removes this existing file.
+    record OfFile(Inode inode) implements RetryKey {}
+
+    static RetryKey of(EntryId id) {
+        return new OfEntry(id);
+    }
+
+    static RetryKey of(Inode inode) {
+        return new OfFile(inode);
+    }
+
+    /// @throws IllegalArgumentException if the step does not change the folder, and so cannot fail
+    static RetryKey of(Step step) {
+        return switch (step) {
+            case Step.Create(Entry entry, var _) -> of(entry.id());
+            case Step.Replace(Item _, Entry by, boolean _) -> of(by.id());
+            case Step.OnItem one -> of(one.item().inode());
+            case Step.RemoveTree tree -> of(tree.top().inode());
+            case Step.Rebase _, Step.Forget _, Step.Propose _ ->
+                throw new IllegalArgumentException("this step is never retried: " + step);
+        };
+    }
+
+    /// Returns the key of an entry, followed by the keys of the files that the folder index has for that entry.
+    static Stream<RetryKey> all(EntryId id, FolderIndex index) {
+        return Stream.concat(Stream.of(of(id)), index.of(id).stream().map(record -> of(record.inode())));
+    }
+}

@@ -1,0 +1,168 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.replication.materialize.Locations;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.AgreedPaths;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RetryKey;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.compare.Background;
+import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.transfer.PeerContents;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when the content that a step needs is fetched, and makes the step wait until the content has arrived. Only
+/// the control loop uses this class.
+public final class NeededContents {
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Locations locations;
+    private final Backlog backlog;
+    private final AgreedPaths agreed;
+    private final ContentStore contents;
+    private final StepRetries retries;
+    private final PlacingOrder order;
+    private final Fetches fetches;
+
+    public NeededContents(
+            FolderTrees trees,
+            ContentStore contents,
+            PeerContents peers,
+            StepRetries retries,
+            PlacingOrder order,
+            Background background) {
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.locations = trees.locations();
+        this.backlog = trees.backlog();
+        this.agreed = trees.agreed();
+        this.contents = contents;
+        this.retries = retries;
+        this.order = order;
+        this.fetches = new Fetches(contents, peers, retries, background);
+    }
+
+    Fetches fetches() {
+        return fetches;
+    }
+
+    /// Fetches the content of a file in an ordered directory before any step is tried.
+    ///
+    /// @return empty if the content is at hand
+    Optional<HoldReason> lackOfContent(PendingChange<RemoteChanges.Lacking> change) {
+        RemoteChanges.Lacking lacking = change.subject();
+        Entry entry = lacking.entry();
+        if (entry == null
+                || !(entry.content() instanceof Content.File file)
+                || (lacking.record() != null && lacking.record().content().equals(file))
+                || (lacking.step() instanceof Step.Replace replace && replace.isGrown())
+                || (!fetches.joinFetch(file, RetryKey.of(entry.id())) && isAtHand(file))) {
+            return Optional.empty();
+        }
+        if (retries.mayTry(RetryKey.of(entry.id()))) {
+            retries.failed(RetryKey.of(entry.id()));
+            fetches.fetch(file, change.path(), RetryKey.of(entry.id()));
+        }
+        return Optional.of(retries.obstacle(RetryKey.of(entry.id())));
+    }
+
+    private boolean isAtHand(Content.File file) {
+        try {
+            return contents.locate(file.digest()).isPresent();
+        } catch (IOException unreadable) {
+            // The step reports it.
+            return true;
+        }
+    }
+
+    /// Whether the entry was held in the last plan, too, so that its content has been requested.
+    boolean wasRequested(Entry entry) {
+        return order.held(entry.id())
+                .map(one -> one.change().subject())
+                .filter(before -> before.step() != null
+                        && before.entry() != null
+                        && before.entry().content().equals(entry.content()))
+                .isPresent();
+    }
+
+    /// A node with a large backlog rarely has the content of a small new file, and looking for it costs more than
+    /// fetching it. If the fetch fails, the next attempt looks.
+    boolean fetchAtOnce(Step step, Entry entry) {
+        if (!(step instanceof Step.Create create)
+                || !(entry.content() instanceof Content.File file)
+                || file.inlineBytes() == 0
+                || backlog.isInOrder(entry.id())
+                || retries.isWaiting(RetryKey.of(entry.id()))
+                || fetches.isFull()
+                || contents.inline().get(file.digest()) != null) {
+            return false;
+        }
+        retries.failed(RetryKey.of(entry.id()));
+        prefetch(entry, create.to());
+        pauseIfFetched(file, RetryKey.of(entry.id()));
+        return true;
+    }
+
+    /// Contents travel side by side, although their files are placed one after the other.
+    void prefetch(Entry entry, DiskName diskName) {
+        RelativePath path = locations.path(diskName);
+        if (entry.content() instanceof Content.File file
+                && path != null
+                && contents.inline().get(file.digest()) == null) {
+            fetches.fetch(file, path, RetryKey.of(entry.id()));
+        }
+    }
+
+    /// Whether the step lacks a content that is being fetched, or has to wait until others are.
+    boolean holdForContent(Step step, RetryKey key) {
+        Entry entry = placedEntry(step);
+        if (entry == null
+                || !(entry.content() instanceof Content.File file)
+                || contents.inline().get(file.digest()) != null) {
+            return false;
+        }
+        boolean isAwaited = fetches.joinFetch(file, key);
+        if (isAwaited) {
+            retries.failed(key);
+            pauseIfFetched(file, key);
+        }
+        return isAwaited || fetches.isFull();
+    }
+
+    /// Plans leave out an entry while its content is fetched, unless other files have to wait for it.
+    void pauseIfFetched(Content.File content, RetryKey key) {
+        if (key instanceof RetryKey.OfEntry(EntryId id)
+                && !backlog.isInOrder(id)
+                && !agreed.orderedKey(id).isPresent()
+                && fetches.joinFetch(content, key)) {
+            retries.pause(key);
+            index.of(id).stream()
+                    .map(IndexRecord::inode)
+                    .filter(file -> !observation.isDiffering(file))
+                    .forEach(backlog.dirty().files()::remove);
+        }
+    }
+
+    /// Returns the catalog entry whose revision the step writes to the folder, or null if it writes none.
+    static @Nullable Entry placedEntry(Step step) {
+        return switch (step) {
+            case Step.Create(Entry placed, var _) -> placed;
+            case Step.Replace(Item _, Entry by, boolean _) -> by;
+            default -> null;
+        };
+    }
+}

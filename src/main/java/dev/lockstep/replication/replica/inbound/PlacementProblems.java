@@ -1,0 +1,151 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Problem;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RetryKey;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.ChangingFiles;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Explains why a committed entry is not in the folder yet, and whether waiting for it makes sense. This class only
+/// reads the state of the steps. Only the control loop uses it.
+public final class PlacementProblems {
+    static final String OPEN = "a program has it open for writing";
+
+    private static final String BEHIND = "it waits for ";
+
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Backlog backlog;
+    private final StepRetries retries;
+    private final PlacingOrder order;
+    private final LocalEdits edits;
+
+    public PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, ChangingFiles changing) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.backlog = trees.backlog();
+        this.retries = retries;
+        this.order = order;
+        this.edits = new LocalEdits(catalog, index, trees.observation(), changing);
+    }
+
+    /// Whether the entry waits for a program to close its file.
+    ///
+    /// @param refusal the result of [#refusal] for the entry
+    public boolean isOpen(EntryId id, Optional<Problem> refusal) {
+        return retries.isExplained(RetryKey.of(id), OPEN)
+                || refusal.filter(problem -> problem.reason().equals(OPEN)).isPresent();
+    }
+
+    /// Whether the entry has a step that will probably succeed, or will soon be known to be refused.
+    boolean isUnderWay(EntryId id) {
+        return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))
+                && RetryKey.all(id, index)
+                        .anyMatch(key -> retries.isWaiting(key)
+                                && (retries.isExplained(key)
+                                        ? retries.refusal(key).isEmpty()
+                                        : !retries.isHopeless(key)));
+    }
+
+    /// See [StepRetries#isHopeless].
+    boolean isHopeless(EntryId id) {
+        return retries.isHopeless(RetryKey.of(id));
+    }
+
+    /// Like [Backlog#placedIndex], without the entries that this node cannot place for a reason of its own disk. They
+    /// are not in the folder: nothing that must be durable may depend on this index.
+    public long passableIndex(long handledIndex, Set<EntryId> waiting) {
+        long lowest = handledIndex;
+        for (EntryId id : waiting) {
+            long before = backlog.indexBefore(id);
+            if (before < lowest && refusal(id).isEmpty()) {
+                lowest = edits.isPassable(id) ? lowest : before;
+            }
+        }
+        return lowest;
+    }
+
+    /// Some reasons why entries that were committed up to `logIndex` cannot be placed, in the order of their paths.
+    public List<Problem> refusals(long logIndex, Set<EntryId> waiting) {
+        return !isAnyRefused()
+                ? List.of()
+                : waiting.stream()
+                        .filter(id -> backlog.indexBefore(id) < logIndex)
+                        .flatMap(id -> refusal(id).stream())
+                        .distinct()
+                        .sorted(Comparator.comparing(Problem::path))
+                        .limit(Limits.REFUSALS_MAX)
+                        .toList();
+    }
+
+    /// Why neither the entry, nor the missing directory that it belongs into, can be placed.
+    public Optional<Problem> refusal(EntryId id) {
+        if (!isAnyRefused()) {
+            return Optional.empty();
+        }
+        Optional<Problem> own = ownRefusal(id).or(() -> behindRefusal(id));
+        return own.isPresent()
+                ? own
+                : catalog.read(view -> {
+                    Entry entry = view.entry(id);
+                    while (entry != null
+                            && !entry.parent().equals(EntryId.ROOT)
+                            && index.main(entry.parent()) == null) {
+                        Optional<Problem> above = ownRefusal(entry.parent());
+                        if (above.isPresent()) {
+                            return above;
+                        }
+                        entry = view.entry(entry.parent());
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    /// An entry that waits for one that cannot be placed cannot be placed either.
+    private Optional<Problem> behindRefusal(EntryId id) {
+        return order.blocker(id)
+                .flatMap(this::ownRefusal)
+                .flatMap(cause -> order.held(id)
+                        .map(one -> new Problem(
+                                one.change().path(),
+                                cause.reason().startsWith(BEHIND)
+                                        ? cause.reason()
+                                        : BEHIND + cause.path() + ", which cannot be placed: " + cause.reason())));
+    }
+
+    private Optional<Problem> ownRefusal(EntryId id) {
+        return RetryKey.all(id, index)
+                .flatMap(key -> retries.refusal(key).stream())
+                .findFirst()
+                .or(() -> backlog.deferred().refusal(id));
+    }
+
+    private boolean isAnyRefused() {
+        return retries.isAnyExplained() || backlog.deferred().isAnyRefused();
+    }
+
+    /// First the entries that cannot be placed, and then those that wait for them.
+    public List<Problem> unplaceable(int limit) {
+        List<Problem> own = retries.problems(limit);
+        Stream<Problem> behind = isAnyRefused()
+                ? order.held().stream()
+                        .flatMap(one -> behindRefusal(one.change().subject().id()).stream())
+                : Stream.empty();
+        return Stream.concat(own.stream(), behind).limit(limit).toList();
+    }
+
+    public LocalEdits edits() {
+        return edits;
+    }
+}

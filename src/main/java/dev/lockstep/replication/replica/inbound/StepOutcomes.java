@@ -1,0 +1,200 @@
+package dev.lockstep.replication.replica.inbound;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.materialize.StepResult;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RetryKey;
+import dev.lockstep.replication.replica.core.StageTimes;
+import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the result of each attempt to run a step. After a success, it updates whatever depends on the changed file.
+/// After a failure, it schedules a retry. Only the control loop uses this class.
+public final class StepOutcomes {
+    private final FolderIndex index;
+    private final FolderRules rules;
+    private final Backlog backlog;
+    private final Scans scans;
+    private final ContentStore contents;
+    private final StageTimes times;
+    private final StepRetries retries;
+    private final NeededContents needed;
+    private long done;
+
+    public StepOutcomes(
+            FolderTrees trees,
+            Scans scans,
+            ContentStore contents,
+            StageTimes times,
+            StepRetries retries,
+            NeededContents needed) {
+        this.index = trees.index();
+        this.rules = trees.disk().rules();
+        this.backlog = trees.backlog();
+        this.scans = scans;
+        this.contents = contents;
+        this.times = times;
+        this.retries = retries;
+        this.needed = needed;
+    }
+
+    /// Returns the number of steps that have succeeded since the node started.
+    long done() {
+        return done;
+    }
+
+    /// Informs the scan that a step has created this directory and that it is still empty, so that it is not listed.
+    void createdEmpty(RelativePath directory) {
+        scans.made(directory);
+    }
+
+    /// @return whether the step has changed the folder in a way that may enable other steps
+    boolean ended(Step step, StepResult result, DirtySet dirty) {
+        RetryKey key = RetryKey.of(step);
+        switch (result) {
+            case StepResult.Done() -> {
+                done++;
+                retries.forget(key);
+                placed(step);
+                if (step instanceof Step.Create(Entry entry, var _)
+                        && !entry.content().isDirectory()) {
+                    // No other step depends on it.
+                    dirty.entries().remove(entry.id());
+                    return false;
+                }
+                if (step instanceof Step.Remove(Item item) && !item.content().isDirectory()) {
+                    dirty.files().remove(item.inode());
+                }
+                if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
+                    noteAppend(item.inode());
+                    compareOtherNames(item.inode());
+                } else if (step instanceof Step.Remove(Item item)) {
+                    compareOtherNames(item.inode());
+                } else if (step instanceof Step.Exchange(Item item, Item other, var _)) {
+                    follow(item.inode(), dirty.files());
+                    follow(other.inode(), dirty.files());
+                } else if (key instanceof RetryKey.OfFile(Inode moved)) {
+                    follow(moved, dirty.files());
+                }
+                return true;
+            }
+            case StepResult.Changed(RelativePath path) -> {
+                if (scans.isLeftOut(path)) {
+                    failed(key, path, "an ignored file has this name");
+                } else {
+                    retries.failed(key);
+                }
+                scans.unexpected(path);
+            }
+            case StepResult.Missing missing -> {
+                retries.failed(key);
+                needed.fetches().add(missing, key);
+                needed.pauseIfFetched(missing.content(), key);
+            }
+            case StepResult.Busy(RelativePath path) -> failed(key, path, PlacementProblems.OPEN);
+            case StepResult.Refused(RelativePath path, String reason) -> failed(key, path, withMissingInodes(reason));
+        }
+        return false;
+    }
+
+    /// Plans the removal of a directory that was placed again on another disk, and of the files in it.
+    private void follow(Inode moved, Set<Inode> dirty) {
+        IndexRecord record = index.record(moved);
+        if (record != null && record.isSpare()) {
+            dirty.add(moved);
+            backlog.changedBelow(moved, below -> dirty.add(below.inode()));
+        }
+    }
+
+    private void placed(Step step) {
+        Entry entry = NeededContents.placedEntry(step);
+        Backlog.Since first = entry == null ? null : backlog.since(entry.id());
+        if (entry != null && first != null) {
+            times.placed.ended(pathOf(entry.id()), first.nanos());
+        }
+        IndexRecord record = entry == null ? null : index.main(entry.id());
+        if (record != null && record.content() instanceof Content.File file) {
+            contents.inline().placed(file.digest(), record.inode());
+        }
+        if (touchesRules(step) && rules.read()) {
+            scans.subtree(RelativePath.ROOT);
+        }
+    }
+
+    /// Whether the step has placed, moved or removed a file with rules.
+    private static boolean touchesRules(Step step) {
+        Stream<DiskName> names = switch (step) {
+            case Step.Create one -> Stream.of(one.to());
+            case Step.Move one -> Stream.of(one.item().diskName(), one.to());
+            case Step.Exchange one ->
+                Stream.of(one.item().diskName(), one.other().diskName());
+            case Step.OnItem one -> Stream.of(one.item().diskName());
+            case Step.RemoveTree _, Step.Rebase _, Step.Forget _, Step.Propose _ -> Stream.empty();
+        };
+        return names.anyMatch(one -> one.directory().equals(Inode.ROOT) && FolderRules.FILES.contains(one.name()));
+    }
+
+    private Supplier<@Nullable RelativePath> pathOf(EntryId id) {
+        return () -> {
+            IndexRecord record = index.main(id);
+            return record == null ? null : index.path(record);
+        };
+    }
+
+    /// A file that still has its record after a new revision was continued in place.
+    private void noteAppend(Inode file) {
+        IndexRecord record = index.record(file);
+        RelativePath path = record == null ? null : index.path(record);
+        if (record != null && path != null) {
+            scans.appended(path, record);
+        }
+    }
+
+    /// Scans the other hard links of a file: the last one has another [Inode].
+    private void compareOtherNames(Inode inode) {
+        if (inode.name() != 0) {
+            for (IndexRecord other : index.names(inode)) {
+                RelativePath path = index.path(other);
+                if (path != null) {
+                    scans.now(path);
+                }
+            }
+        }
+    }
+
+    private void failed(RetryKey key, RelativePath path, String reason) {
+        retries.failed(key);
+        retries.explain(key, path, reason);
+    }
+
+    /// The kernel reports the same error when bytes and when inodes run out. This names the inodes if they are the
+    /// cause.
+    private String withMissingInodes(String reason) {
+        try {
+            boolean lacksInodes =
+                    LackOfRoom.isNamedBy(reason) && contents.room().files() == 0;
+            return lacksInodes ? String.valueOf(LackOfRoom.forInodes().getMessage()) : reason;
+        } catch (IOException unknown) {
+            return reason;
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.replication.materialize.Locations;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.recovery.SyncPoints;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.compare.SmallContents;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Provides the file contents for this node's proposals. A small content travels inside its proposal. A large one has
+/// to be copied to a majority before its change is proposed. Only the control loop uses this class.
+public final class ProposedContents {
+    private final FolderIndex index;
+    private final Locations locations;
+    private final ContentStore store;
+    private final SmallContents small;
+    private final ContentCopies copies;
+    private final SyncPoints syncPoints;
+    private final BooleanSupplier isUndoing;
+
+    /// @param isUndoing whether this node reverts local changes instead of proposing them
+    public ProposedContents(
+            FolderTrees trees,
+            ContentStore store,
+            SmallContents small,
+            ContentCopies copies,
+            SyncPoints syncPoints,
+            BooleanSupplier isUndoing) {
+        this.index = trees.index();
+        this.locations = trees.locations();
+        this.store = store;
+        this.small = small;
+        this.copies = copies;
+        this.syncPoints = syncPoints;
+        this.isUndoing = isUndoing;
+    }
+
+    /// Returns the listener for [ContentCopies] that has a file planned again when its copy has ended.
+    public static ContentCopies.Ended planningAgain(Scans scans, Backlog backlog) {
+        return (agreed, path, failure) -> {
+            if (failure != null) {
+                // The file may have been deleted. A scan that is paused for this copy would never find that out.
+                scans.now(path);
+                boolean _ = scans.compareWithRecord(path);
+            }
+            backlog.changed(agreed);
+        };
+    }
+
+    SmallContents small() {
+        return small;
+    }
+
+    ContentCopies copies() {
+        return copies;
+    }
+
+    /// Returns the content that travels with a change in the folder, or an empty list if the change needs none.
+    ///
+    /// @return null if the file has changed since it was scanned
+    @Nullable
+    List<Bytes> takeInline(Step.ProposedChange proposed) {
+        Content.File file = changedFile(proposed);
+        if (file == null || isLarge(file)) {
+            return List.of();
+        }
+        RelativePath path = locations.path(proposed.agreed().getFirst().diskName());
+        return path == null ? null : small.take(path, file).map(List::of).orElse(null);
+    }
+
+    /// Releases the copies that were kept for a change in the folder, which now has its outcome.
+    void decided(Step.ProposedChange proposed) {
+        Content.File file = changedFile(proposed);
+        if (file != null) {
+            store.inline().placed(file.digest(), proposed.agreed().getFirst().inode());
+        }
+        if (file != null && isLarge(file)) {
+            copies.forget(file);
+            syncPoints.release(file.digest());
+        }
+    }
+
+    /// Ends the lease on the content of a requested change that was accepted.
+    void spendLease(Step.ProposedChange proposed) {
+        Optional.ofNullable(putFile(proposed.change())).ifPresent(copies::spend);
+    }
+
+    /// Begins to copy the content of a large file if no majority has it.
+    boolean ensureCopied(Step.ProposedChange proposed) {
+        Content.File file = changedFile(proposed);
+        if (file == null || !lacksCopy(file)) {
+            return true;
+        }
+        IndexRecord agreed = proposed.agreed().getFirst();
+        RelativePath path = locations.path(agreed.diskName());
+        if (path != null) {
+            boolean isGrown =
+                    proposed.change() instanceof Change.Put put && put.marks().contains(Change.Mark.GROWN);
+            copies.add(
+                    file,
+                    agreed,
+                    path,
+                    Optional.ofNullable(isGrown ? index.record(agreed.inode()) : null)
+                            .map(index::path));
+        }
+        return false;
+    }
+
+    boolean lacksCopy(Content.File file) {
+        return isLarge(file) && !copies.isCopied(file) && !isUndoing.getAsBoolean();
+    }
+
+    boolean lacksLease(Change change) {
+        Content.File file = putFile(change);
+        return file != null && isLarge(file) && !copies.isLeased(file);
+    }
+
+    private static Content.@Nullable File changedFile(Step.ProposedChange proposed) {
+        return proposed.agreed().isEmpty() ? null : putFile(proposed.change());
+    }
+
+    static Content.@Nullable File putFile(Change change) {
+        return change.first() instanceof Change.Put put && put.content() instanceof Content.File file ? file : null;
+    }
+
+    private static boolean isLarge(Content.File file) {
+        return file.sizeBytes() > SmallContents.EACH_BYTES_MAX;
+    }
+}

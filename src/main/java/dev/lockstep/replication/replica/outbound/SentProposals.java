@@ -1,0 +1,126 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Receipt;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.propose.Proposer;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.StageTimes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+
+/// Turns batches of changes into proposals, and remembers the proposals that are in flight. Each one is recorded in the
+/// folder index before it is sent, so that a restarted node can find its outcome. Only the control loop uses this
+/// class.
+final class SentProposals {
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Proposer proposer;
+    private final ProposedContents contents;
+    private final QueuedChanges queued;
+    private final UndecidedChanges undecided;
+    private final StageTimes times;
+    private final Map<OperationId, Sent> sent = new LinkedHashMap<>();
+
+    /// @param nanos the time at which the proposal was first sent
+    record Sent(Receipt receipt, List<Step.ProposedChange> changes, long nanos) {}
+
+    SentProposals(
+            FolderTrees trees,
+            Proposer proposer,
+            ProposedContents contents,
+            QueuedChanges queued,
+            UndecidedChanges undecided,
+            StageTimes times) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.proposer = proposer;
+        this.contents = contents;
+        this.queued = queued;
+        this.undecided = undecided;
+        this.times = times;
+    }
+
+    boolean isEmpty() {
+        return sent.isEmpty();
+    }
+
+    Stream<Step.ProposedChange> changes() {
+        return sent.values().stream().flatMap(proposal -> proposal.changes().stream());
+    }
+
+    /// Returns the operation ids of the proposals in flight, oldest first.
+    List<OperationId> operations() {
+        return List.copyOf(sent.keySet());
+    }
+
+    Sent remove(OperationId operation) {
+        return Objects.requireNonNull(sent.remove(operation));
+    }
+
+    void send(List<Step.ProposedChange> changes) {
+        List<Step.ProposedChange> batch = new ArrayList<>();
+        SequencedMap<Digest, Bytes> carried = new LinkedHashMap<>();
+        boolean isBroken = false;
+        for (Step.ProposedChange proposed : changes) {
+            Requested request = undecided.request(proposed);
+            List<Bytes> content = request != null
+                    ? request.bytes().stream().toList()
+                    : isBroken ? null : contents.takeInline(proposed);
+            if (content == null) {
+                isBroken = true;
+                undecided.withdraw(proposed);
+            } else {
+                batch.add(proposed);
+                content.forEach(bytes -> carried.putIfAbsent(Digest.of(bytes), bytes));
+            }
+        }
+        if (isBroken) {
+            queued.withdrawLocal();
+        }
+        if (batch.isEmpty()) {
+            return;
+        }
+        OperationId operation = proposer.next();
+        List<Bytes> sentContents = List.copyOf(carried.values());
+        Bytes command = proposer.command(
+                operation,
+                batch.stream().map(Step.ProposedChange::change).toList(),
+                sentContents,
+                queued.person(batch));
+        if (command.size() > Limits.COMMAND_BYTES_MAX) {
+            // The log would never take it.
+            sendLess(batch);
+            return;
+        }
+        Receipt receipt = Receipt.of(operation, command);
+        index.propose(
+                new ProposalRecord(receipt, batch.stream().map(Outcomes::part).toList()));
+        sent.put(operation, new Sent(receipt, batch, times.nowNanos()));
+        catalog.sent().add(operation, sentContents);
+        FailPoint.PROPOSING_RECORDED.pass();
+        proposer.propose(receipt, command);
+    }
+
+    private void sendLess(List<Step.ProposedChange> batch) {
+        if (batch.size() == 1) {
+            undecided.refuse(batch.getFirst());
+            return;
+        }
+        int half = batch.size() / 2;
+        queued.putBack(batch.subList(half, batch.size()));
+        send(batch.subList(0, half));
+    }
+}

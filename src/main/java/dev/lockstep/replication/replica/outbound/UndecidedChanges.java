@@ -1,0 +1,166 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.materialize.Locations;
+import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.StageTimes;
+import dev.lockstep.replication.scan.Scans;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks this node's changes from the moment they leave the plan until they have an outcome or are withdrawn, whether
+/// they are queued or in flight. Their files are not planned again during that time. Only the control loop uses this
+/// class.
+final class UndecidedChanges {
+    private final FolderIndex index;
+    private final Locations locations;
+    private final Backlog backlog;
+    private final ProposedFiles files;
+    private final Scans scans;
+    private final StageTimes times;
+    private final Outcomes records;
+
+    /// The changes that were requested through the API or by the node itself, instead of being made in the folder.
+    private final IdentityHashMap<Step.ProposedChange, Requested> requests = new IdentityHashMap<>();
+
+    private int pending;
+
+    UndecidedChanges(FolderTrees trees, Scans scans, StageTimes times, Outcomes records) {
+        this.index = trees.index();
+        this.locations = trees.locations();
+        this.backlog = trees.backlog();
+        this.files = trees.disk().undecided();
+        this.scans = scans;
+        this.times = times;
+        this.records = records;
+    }
+
+    int size() {
+        return pending;
+    }
+
+    ProposedFiles files() {
+        return files;
+    }
+
+    void addRequest(Step.ProposedChange proposed, Requested requested) {
+        requests.put(proposed, requested);
+    }
+
+    /// @return null if the change was made in the folder
+    @Nullable
+    Requested request(Step.ProposedChange proposed) {
+        return requests.get(proposed);
+    }
+
+    /// Like [#request], but also forgets the request. The caller has to complete it.
+    @Nullable
+    Requested takeRequest(Step.ProposedChange proposed) {
+        return requests.remove(proposed);
+    }
+
+    /// Writes the outcome that the log has given a change to the folder index.
+    void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
+        if (!proposed.agreed().isEmpty()) {
+            IndexRecord first = proposed.agreed().getFirst();
+            times.agreed.ended(() -> index.path(first), times.takeProposed(first.inode(), sentNanos));
+        }
+        close(proposed);
+        records.record(Outcomes.part(proposed), outcome);
+        FailPoint.DECIDING_RECORDED.pass();
+    }
+
+    /// Has the files of a decided change planned again. Those that may have been written since they were read are also
+    /// scanned again.
+    void planAgain(Step.ProposedChange proposed) {
+        for (IndexRecord agreed : proposed.agreed()) {
+            changed(agreed, !hasKeptEntry(agreed));
+            boolean isRacy = !agreed.isSettled() || agreed.writer().isOpen();
+            RelativePath path = isRacy && proposed.change().first() instanceof Change.Put
+                    ? locations.path(agreed.diskName())
+                    : null;
+            if (path != null) {
+                scans.later(path);
+            }
+        }
+    }
+
+    void open(List<Step.ProposedChange> group) {
+        for (Step.ProposedChange proposed : group) {
+            files.add(proposed.agreed());
+            if (Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE) {
+                proposed.agreed().forEach(backlog::deleting);
+            }
+        }
+        pending += group.size();
+    }
+
+    void undone(Step.ProposedChange proposed, Optional<Outcome> outcome) {
+        if (outcome.isEmpty()) {
+            withdraw(proposed);
+            return;
+        }
+        close(proposed);
+        records.record(Outcomes.part(proposed), outcome.get());
+        proposed.agreed().forEach(agreed -> changed(agreed, true));
+    }
+
+    void refuse(Step.ProposedChange proposed) {
+        String reason = "its path is too long to be replicated";
+        close(proposed);
+        Requested request = requests.remove(proposed);
+        if (request != null) {
+            request.decided().complete(Optional.of(new Outcome.Refused(reason)));
+        }
+        proposed.agreed().stream()
+                .map(agreed -> locations.path(agreed.diskName()))
+                .filter(Objects::nonNull)
+                .forEach(path -> scans.unsupported().put(path, reason));
+    }
+
+    void withdraw(Step.ProposedChange proposed) {
+        close(proposed);
+        Requested request = requests.remove(proposed);
+        if (request != null) {
+            request.decided().complete(Optional.empty());
+        }
+        for (IndexRecord agreed : proposed.agreed()) {
+            RelativePath path = locations.path(agreed.diskName());
+            if (path != null) {
+                scans.withdrawn(path, agreed.content());
+            }
+            backlog.changed(agreed);
+        }
+    }
+
+    private void close(Step.ProposedChange proposed) {
+        files.remove(proposed.agreed());
+        proposed.agreed().forEach(agreed -> times.takeProposed(agreed.inode(), 0));
+        pending--;
+    }
+
+    private boolean hasKeptEntry(IndexRecord agreed) {
+        IndexRecord now = agreed.content().isDirectory() ? index.record(agreed.inode()) : null;
+        return now != null && now.id().equals(agreed.id()) && !now.isSpare();
+    }
+
+    /// @param mayBeOtherEntry if a directory has another entry now, its files have other paths
+    void changed(IndexRecord agreed, boolean mayBeOtherEntry) {
+        backlog.changed(agreed);
+        if (mayBeOtherEntry && agreed.content().isDirectory()) {
+            backlog.changedBelow(agreed.inode(), backlog::changed);
+        }
+    }
+}
