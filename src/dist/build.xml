@@ -81,7 +81,7 @@
     <copy file="src/main/resources/completion/zsh" tofile="${home}/share/lockstep.zsh"/>
     <copy file="src/main/resources/completion/fish" tofile="${home}/share/lockstep.fish"/>
     <copy todir="${home}/share">
-      <fileset dir="src/main/resources" includes="lockstep.toml"/>
+      <fileset dir="src/dist" includes="lockstep.toml"/>
       <fileset dir="src/dist" includes="*.service"/>
       <fileset dir="." includes="*.md,docs/**,deploy/**,monitoring/alerts.yaml,monitoring/grafana.json"/>
     </copy>

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli;
 
+import dev.lockstep.interfaces.cli.config.SettingsTexts;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Texts;
 import java.io.IOException;
@@ -24,6 +25,12 @@ final class DescribeCommand implements Callable<Integer> {
     @Option(names = "--markdown", description = "Print docs/commands.md.")
     private boolean isMarkdown;
 
+    @Option(names = "--settings", description = "Print docs/settings.md.")
+    private boolean isSettings;
+
+    @Option(names = "--config-file", description = "Print a configuration file that explains every setting.")
+    private boolean isConfigFile;
+
     @Option(names = "--man", paramLabel = "DIR", description = "Write all man pages into this directory.")
     private @Nullable Path manDirectory;
 
@@ -35,6 +42,8 @@ final class DescribeCommand implements Callable<Integer> {
             for (Map.Entry<String, String> page : ManPages.of(program).entrySet()) {
                 Files.writeString(manDirectory.resolve(page.getKey()), page.getValue());
             }
+        } else if (isSettings || isConfigFile) {
+            System.out.print(isSettings ? SettingsTexts.page() : SettingsTexts.configurationFile());
         } else if (isCompletion) {
             System.out.print(Texts.read("completion/bash"));
         } else {

@@ -5,8 +5,6 @@ import dev.lockstep.base.model.SavedText;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -14,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,40 +25,7 @@ import org.tomlj.TomlParseResult;
 ///
 /// @param values as text, by key
 public record ConfigFile(Path path, Map<String, String> values) {
-    public static final String ID = "id";
-    public static final String FOLDER = "folder";
-    public static final String STATE = "state";
-    static final String LISTEN = "listen";
-    static final String ADVERTISE = "advertise";
-    static final String SEND_RATE = "send-rate";
-    static final String RECEIVE_RATE = "receive-rate";
-    static final String SECRET_FILE = "secret-file";
-    static final String HTTP = "http";
-    static final String LOG_FORMAT = "log-format";
-    static final String CHECK_EVERY = "check-every";
-    static final String UNDONE_AGE = "undone-age";
-    static final String OWNERS = "owners";
     public static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
-    private static final List<String> KEYS = List.of(
-            ID,
-            FOLDER,
-            STATE,
-            LISTEN,
-            ADVERTISE,
-            SECRET_FILE,
-            HTTP,
-            SEND_RATE,
-            RECEIVE_RATE,
-            "history-age",
-            "history-bytes",
-            "history-count",
-            CHECK_EVERY,
-            UNDONE_AGE,
-            OWNERS,
-            LOG_FORMAT,
-            "https",
-            "https-certificate",
-            "https-key");
 
     private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
     /// Lines of users who do not know TOML.
@@ -107,9 +71,9 @@ public record ConfigFile(Path path, Map<String, String> values) {
         }
         Map<String, String> values = new LinkedHashMap<>();
         for (String key : parsed.dottedKeySet()) {
-            if (!KEYS.contains(key)) {
+            if (!SettingsTable.KEYS.contains(key)) {
                 throw new InvalidConfiguration(path + ": no such key: " + key + "; did you mean " + closest(key)
-                        + "? Known are " + String.join(", ", KEYS));
+                        + "? Known are " + String.join(", ", SettingsTable.KEYS));
             }
             if (parsed.isArray(List.of(key))) {
                 throw new InvalidConfiguration(path + ": " + key + " is a list; write one text: " + key + " = \"...\"");
@@ -124,7 +88,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
     private static Optional<String> withQuotes(String line) {
         Matcher setting = SETTING.matcher(line);
         if (!setting.matches()
-                || !KEYS.contains(setting.group("key"))
+                || !SettingsTable.KEYS.contains(setting.group("key"))
                 || !Toml.parse(line).hasErrors()) {
             return Optional.empty();
         }
@@ -134,7 +98,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
 
     private static String closest(String key) {
         String plain = key.toLowerCase(Locale.ROOT).replace('_', '-');
-        return KEYS.stream()
+        return SettingsTable.KEYS.stream()
                 .min(Comparator.comparingInt(known -> distance(plain, known)))
                 .orElseThrow();
     }
@@ -154,25 +118,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         return above[to.length()];
     }
 
-    /// The settings in the environment by key: `LOCKSTEP_HISTORY_AGE` for `history-age`.
-    static Map<String, String> environment() {
-        Map<String, String> values = new LinkedHashMap<>();
-        for (String key : KEYS) {
-            String value = System.getenv(variable(key));
-            if (value != null) {
-                values.put(key, value);
-            }
-        }
-        return values;
-    }
-
-    /// The environment variable of a key.
-    static String variable(String key) {
-        return "LOCKSTEP_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
-    public @Nullable String get(String key) {
-        return values.get(key);
+    public @Nullable String get(Setting<?> setting) {
+        return values.get(setting.key());
     }
 
     /// Writes the values into the existing file, or into a new one that explains every key.
@@ -180,7 +127,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
     /// @return whether the file has changed
     public boolean write() throws IOException {
         String before = Files.exists(path) ? TomlFile.read(path).text() : null;
-        String text = before == null ? explained() : before;
+        String text = before == null ? SettingsTexts.configurationFile() : before;
         TomlParseResult kept = Toml.parse(text);
         for (Map.Entry<String, String> value : values.entrySet()) {
             if (!value.getValue().equals(String.valueOf(kept.get(List.of(value.getKey()))))) {
@@ -195,17 +142,12 @@ public record ConfigFile(Path path, Map<String, String> values) {
         return true;
     }
 
-    /// Whole or not at all, unless the file can only be written in place, as one that is mounted into a container.
+    /// Whole or not at all, unless the file can only be written in place, as one that is mounted into a
+    /// container.
     static void store(Path path, Bytes text) throws IOException {
         DurableFiles files = new DurableFiles();
         if (!files.tryRewrite(path, text)) {
             files.overwrite(path, text);
-        }
-    }
-
-    private static String explained() throws IOException {
-        try (InputStream file = ConfigFile.class.getResourceAsStream("/lockstep.toml")) {
-            return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The folders of one machine. The first has the usual configuration file, such as `lockstep.toml`; each further one
-/// has a file in the directory `lockstep.d` beside it.
+/// The folders of one machine. The first has the usual configuration file, such as `lockstep.toml`; each further
+/// one has a file in the directory `lockstep.d` beside it.
 public final class Folders {
     private static final String FURTHER = ".d";
     private static final String ENDING = ".toml";
@@ -108,7 +108,7 @@ public final class Folders {
     }
 
     public static Optional<Path> folder(ConfigFile file) {
-        return Optional.ofNullable(file.get(ConfigFile.FOLDER)).map(Path::of);
+        return Optional.ofNullable(file.get(SettingsTable.FOLDER)).map(Path::of);
     }
 
     /// Resolves the symlinks in the part of the path that exists.
@@ -144,10 +144,10 @@ public final class Folders {
     /// The usual address, with the next port that no other folder of this machine has.
     ///
     /// @param key of the address in the configuration
-    static Address free(Address usual, String key, Path own, Path first) {
+    static Address free(Address usual, Setting<Address> setting, Path own, Path first) {
         List<String> taken = all(first).stream()
                 .filter(file -> !file.path().equals(own))
-                .map(file -> Objects.requireNonNullElse(file.get(key), usual.toString()))
+                .map(file -> Objects.requireNonNullElse(file.get(setting), usual.toString()))
                 .toList();
         int port = IntStream.iterate(usual.port(), next -> next + 1)
                 .filter(next -> taken.stream().noneMatch(address -> address.endsWith(":" + next)))

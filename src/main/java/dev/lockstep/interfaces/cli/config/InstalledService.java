@@ -114,7 +114,8 @@ public final class InstalledService {
         }
     }
 
-    /// Starts the node now and at every boot. Returns when its API answers, without waiting until it has caught up.
+    /// Starts the node now and at every boot. Returns when its API answers, without waiting until it has caught
+    /// up.
     ///
     /// @param answers asks the node's API once
     /// @throws IOException if it cannot start; the message has the reason
@@ -135,8 +136,8 @@ public final class InstalledService {
         }
     }
 
-    /// Restarts the service, and waits until it has started or its new process has answered for some seconds. The start
-    /// includes catching up, which may take hours. systemd continues it when `systemctl` is ended.
+    /// Restarts the service, and waits until it has started or its new process has answered for some seconds. The
+    /// start includes catching up, which may take hours. systemd continues it when `systemctl` is ended.
     ///
     /// @return whether the node answers and is still starting
     private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)

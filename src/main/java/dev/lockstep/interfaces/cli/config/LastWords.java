@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
-/// Why a node has ended or could not start, for example because it was removed from its cluster. The reason is in the
-/// state directory, so that commands can show it.
+/// Why a node has ended or could not start, for example because it was removed from its cluster. The reason is in
+/// the state directory, so that commands can show it.
 public final class LastWords {
     private static final String FILE = "ended";
     private static final String DEFECT_FILE = "defect";

@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.cli.config;
 
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.cluster.members.Peers;
@@ -25,89 +24,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The settings of a node. Options take precedence over the environment, and the environment over the
 /// configuration file.
 public final class NodeOptions {
-    private static final Address USUAL_HTTP = new Address("127.0.0.1", 9001);
-
     @Option(
             names = "--config",
             description = "Configuration file (default: /etc/lockstep/lockstep.toml for root, else the user's own).")
     private @Nullable Path config;
 
-    @Option(names = "--id", description = "Name of this node (default: the name of this machine).")
-    private @Nullable String id;
-
-    @Option(names = "--folder", description = "The directory to replicate.")
-    private @Nullable String folder;
-
-    @Option(
-            names = "--state",
-            description = "Private directory (default: .lockstep/NAME beside the folder, or if that cannot be made,"
-                    + " lockstep/NAME in /var/lib or ~/.local/state).")
-    private @Nullable String state;
-
-    @Option(names = "--listen", description = "Address at which the other servers reach this one: HOST:PORT.")
-    private @Nullable String listen;
-
-    @Option(
-            names = "--advertise",
-            description =
-                    "Address at which they reach it if that is not its own, as behind a forwarded port: HOST:PORT.")
-    private @Nullable String advertise;
-
-    @Option(
-            names = "--secret-file",
-            description = "File with the secret by which `lockstep up` makes further machines members.")
-    private @Nullable String secretFile;
-
-    @Option(names = "--http", description = "Address of the API on this machine (default: 127.0.0.1:9001).")
-    private @Nullable String http;
-
-    @Option(names = "--log-format", description = "Format of the node's log: text or json (default: text).")
-    private @Nullable String logFormat;
-
-    @Option(
-            names = "--check-every",
-            description = "How often this node reads all its contents again to find those that its disk has damaged: a"
-                    + " number with h, d or w (default: " + ReloadableSettings.CHECK_EVERY
-                    + "; 0d: it does not check itself).")
-    private @Nullable String checkEvery;
-
-    @Option(
-            names = "--undone-age",
-            description = "How long the copies of files that this node has undone are kept: a number with m, h, d or w"
-                    + " (default: " + ReloadableSettings.UNDONE_AGE + ", until you delete them).")
-    private @Nullable String undoneAge;
-
-    @Option(
-            names = "--owners",
-            description = "numbers: ask the cluster to replicate owners by number, root included, for good (default:"
-                    + " names, which asks for nothing).")
-    private @Nullable String owners;
-
-    @Mixin
-    private HistoryOptions history = new HistoryOptions();
-
-    @Mixin
-    private HttpsOptions https = new HttpsOptions();
-
-    @Mixin
-    private RateOptions rates = new RateOptions();
-
+    private final SettingOptions options = new SettingOptions();
     private Settings settings = new Settings();
     private boolean isFileAlone;
     /// The configuration file before [#keep]; null if there was none.
     private byte @Nullable [] before;
 
+    @Spec
+    void addOptionsTo(CommandSpec command) {
+        options.addTo(command, SettingsTable.ALL);
+    }
+
     /// Equivalent to the option `--config` alone.
     public static NodeOptions of(Path config) {
-        NodeOptions options = new NodeOptions();
-        options.config = config;
-        return options;
+        NodeOptions named = new NodeOptions();
+        named.config = config;
+        return named;
     }
 
     /// For a further folder: the environment is that of the first one.
@@ -123,7 +67,11 @@ public final class NodeOptions {
 
     /// The configuration of an existing node. Only clusters on one machine need no configuration file.
     public NodeConfig configured(@Nullable String peers) throws InvalidConfiguration {
-        if (peers == null && config == null && folder != null && listen == null && !Files.exists(file())) {
+        if (peers == null
+                && config == null
+                && options.has(SettingsTable.FOLDER)
+                && !options.has(SettingsTable.LISTEN)
+                && !Files.exists(file())) {
             throw Peers.noneGiven();
         }
         settings = new Settings();
@@ -135,27 +83,26 @@ public final class NodeOptions {
         NodeHome home = home();
         if (isLocal) {
             Peers all = Peers.parse(peers);
-            Address api = http == null ? new Address("127.0.0.1", 0) : http();
+            Address api = options.has(SettingsTable.HTTP) ? http() : new Address("127.0.0.1", 0);
             return withOwners(new NodeConfig(home.node(), home.folder(), home.state(), all, api))
                     .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
-        if (!settings.has(ConfigFile.LISTEN)) {
+        if (!settings.has(SettingsTable.LISTEN)) {
             throw new InvalidConfiguration("no address is named at which the other servers reach this one: write listen"
                     + " = \"" + OwnAddress.EXAMPLE + "\" into " + file() + ", or --listen " + OwnAddress.EXAMPLE);
         }
-        Address own = settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE);
-        return member(home, own, http(), new ReloadableSettings(settings, file(), () -> readAgain(given())));
+        Address own = settings.get(SettingsTable.LISTEN);
+        return member(home, own, http(), new ReloadableSettings(settings, file(), () -> readAgain(options.given())));
     }
 
     private NodeConfig member(NodeHome home, Address own, Address api, Tuning tuning) throws InvalidConfiguration {
         return withOwners(new NodeConfig(home, own, api, tuning))
-                .advertising(settings.address(ConfigFile.ADVERTISE, own))
-                .admittingBy(Optional.ofNullable(settings.path(ConfigFile.SECRET_FILE))
-                        .map(Secret::new));
+                .advertising(settings.get(SettingsTable.ADVERTISE, own.toString()))
+                .admittingBy(settings.get(SettingsTable.SECRET_FILE).map(Secret::new));
     }
 
     /// @param fixed the options that stay whatever the file says later
-    private Settings readAgain(Map<String, @Nullable String> fixed) throws InvalidConfiguration {
+    private Settings readAgain(Map<Setting<?>, String> fixed) throws InvalidConfiguration {
         Settings now = new Settings();
         now.add(ConfigFile.read(file()));
         if (!isFileAlone) {
@@ -165,11 +112,10 @@ public final class NodeOptions {
         return now;
     }
 
-    /// Adds the environment and the configuration file, which may be missing if the other settings are sufficient.
+    /// Adds the environment and the configuration file, which may be missing if the other settings are
+    /// sufficient.
     private void addKept() throws InvalidConfiguration {
-        Map<String, String> given = ConfigFile.environment();
-        boolean isWhole = (folder != null || given.containsKey(ConfigFile.FOLDER))
-                && (listen != null || given.containsKey(ConfigFile.LISTEN));
+        boolean isWhole = isGivenWithoutFile(SettingsTable.FOLDER) && isGivenWithoutFile(SettingsTable.LISTEN);
         if (config != null || !isWhole || Files.exists(file())) {
             settings.add(ConfigFile.read(file()));
         }
@@ -178,48 +124,45 @@ public final class NodeOptions {
         }
     }
 
-    private void addOptions() throws InvalidConfiguration {
-        settings.addOptions(given());
-        LogFormat.choose(settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse));
+    private boolean isGivenWithoutFile(Setting<?> setting) {
+        return options.has(setting) || System.getenv(setting.variable()) != null;
     }
 
-    /// By key of the configuration file; null for options that were not given.
-    private Map<String, @Nullable String> given() {
-        Map<String, @Nullable String> given = new LinkedHashMap<>();
-        given.put(ConfigFile.ID, id);
-        given.put(ConfigFile.FOLDER, folder);
-        given.put(ConfigFile.STATE, state);
-        given.put(ConfigFile.LISTEN, listen);
-        given.put(ConfigFile.ADVERTISE, advertise);
-        given.put(ConfigFile.SECRET_FILE, secretFile);
-        given.put(ConfigFile.HTTP, http);
-        given.put(ConfigFile.LOG_FORMAT, logFormat);
-        given.put(ConfigFile.CHECK_EVERY, checkEvery);
-        given.put(ConfigFile.UNDONE_AGE, undoneAge);
-        given.put(ConfigFile.OWNERS, owners);
-        given.putAll(history.given());
-        given.putAll(https.given());
-        given.putAll(rates.given());
-        return given;
+    private void addOptions() throws InvalidConfiguration {
+        settings.addOptions(options.given());
+        LogFormat.choose(settings.get(SettingsTable.LOG_FORMAT));
     }
 
     private NodeConfig withOwners(NodeConfig node) throws InvalidConfiguration {
-        return node.askingForOwnerNumbers(settings.get(ConfigFile.OWNERS, OwnerKinds.NAMES, OwnerKinds::isNumbers));
+        return node.askingForOwnerNumbers(settings.get(SettingsTable.OWNERS));
     }
 
     /// @return null if other machines may not use the API
     public @Nullable HttpsConfig https() throws InvalidConfiguration {
-        return HttpsOptions.config(settings);
+        return settings.has(SettingsTable.HTTPS)
+                ? HttpsConfig.of(
+                        settings.get(SettingsTable.HTTPS),
+                        tlsFile(SettingsTable.HTTPS_CERTIFICATE),
+                        tlsFile(SettingsTable.HTTPS_KEY))
+                : null;
+    }
+
+    private Path tlsFile(Setting<Optional<Path>> setting) throws InvalidConfiguration {
+        return settings.get(setting)
+                .orElseThrow(() -> new InvalidConfiguration(
+                        "https needs a certificate: set https-certificate and https-key, see docs/api.md"));
     }
 
     /// For a new witness, whose folder is a private directory that stays empty.
     public void withoutFolder() throws IOException, InvalidConfiguration {
-        if (folder == null && !ConfigFile.environment().containsKey(ConfigFile.FOLDER)) {
-            folder = state == null
+        if (!isGivenWithoutFile(SettingsTable.FOLDER)) {
+            String state = options.given().get(SettingsTable.STATE);
+            String folder = state == null
                     ? Files.createDirectories(NodeConfig.apart().resolve("lockstep"))
                             .resolve("witness")
                             .toString()
                     : Path.of(state).toAbsolutePath().normalize() + ".empty";
+            options.put(SettingsTable.FOLDER, folder);
         }
     }
 
@@ -229,8 +172,8 @@ public final class NodeOptions {
         Address find() throws InvalidConfiguration;
     }
 
-    /// The configuration of a new node. On a machine that has a folder already, it is that of a further one. If the
-    /// folder's node is set up already, the settings that are not given stay as they are.
+    /// The configuration of a new node. On a machine that has a folder already, it is that of a further one. If
+    /// the folder's node is set up already, the settings that are not given stay as they are.
     ///
     /// @param own finds the address for the other servers if none is given
     public NodeConfig fresh(Finder own) throws InvalidConfiguration, IOException {
@@ -251,13 +194,13 @@ public final class NodeOptions {
         boolean isFurther = Folders.isFurther(file(), first);
         Address listen = namedAddress(own);
         if (isFurther && !isAddressNamed()) {
-            listen = Folders.free(listen, ConfigFile.LISTEN, file(), first);
+            listen = Folders.free(listen, SettingsTable.LISTEN, file(), first);
         }
-        Address api = isFurther && !settings.has(ConfigFile.HTTP)
-                ? Folders.free(USUAL_HTTP, ConfigFile.HTTP, file(), first)
+        Address api = isFurther && !settings.has(SettingsTable.HTTP)
+                ? Folders.free(SettingsTable.LOCAL_API, SettingsTable.HTTP, file(), first)
                 : http();
         NodeConfig config = member(home, listen, api, new Tuning.Fixed(ReloadableSettings.values(settings)));
-        var _ = RateOptions.limits(settings);
+        var _ = ReloadableSettings.limits(settings);
         config.check(Machine.real());
         Optional<Secret> secret = config.secret();
         // Containers and Ansible run `up` at each start, and 1.0.0 has made members whose file has only comments.
@@ -276,7 +219,7 @@ public final class NodeOptions {
 
     /// Whether the configuration file is that of a member.
     private boolean isSetUp() throws InvalidConfiguration, IOException {
-        if (!Files.exists(file()) || ConfigFile.read(file()).get(ConfigFile.FOLDER) == null) {
+        if (!Files.exists(file()) || ConfigFile.read(file()).get(SettingsTable.FOLDER) == null) {
             return false;
         }
         NodeOptions kept = new NodeOptions();
@@ -285,20 +228,20 @@ public final class NodeOptions {
     }
 
     private Address namedAddress(Finder otherwise) throws InvalidConfiguration {
-        if (settings.has(ConfigFile.LISTEN)) {
-            return settings.address(ConfigFile.LISTEN, OwnAddress.EXAMPLE);
+        if (settings.has(SettingsTable.LISTEN)) {
+            return settings.get(SettingsTable.LISTEN);
         }
-        return settings.has(ConfigFile.ADVERTISE)
-                ? OwnAddress.everywhere(settings.address(ConfigFile.ADVERTISE, OwnAddress.EXAMPLE)
-                        .port())
+        return settings.has(SettingsTable.ADVERTISE)
+                ? OwnAddress.everywhere(settings.get(SettingsTable.ADVERTISE).port())
                 : otherwise.find();
     }
 
     public boolean isAddressNamed() {
-        return settings.has(ConfigFile.LISTEN) || settings.has(ConfigFile.ADVERTISE);
+        return settings.has(SettingsTable.LISTEN) || settings.has(SettingsTable.ADVERTISE);
     }
 
-    /// @throws StartRefused if the node could not start: a port is in use, or the service may not write to a directory
+    /// @throws StartRefused if the node could not start: a port is in use, or the service may not write to a
+    ///     directory
     public void requireStartable(NodeConfig config) throws StartRefused, IOException, InterruptedException {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
@@ -313,7 +256,7 @@ public final class NodeOptions {
 
     /// Prevents overwriting the configuration of another node on this machine.
     private void requireOwnFile(NodeHome home) throws InvalidConfiguration {
-        String other = Files.exists(file()) ? ConfigFile.read(file()).get(ConfigFile.FOLDER) : null;
+        String other = Files.exists(file()) ? ConfigFile.read(file()).get(SettingsTable.FOLDER) : null;
         if (other != null && !Path.of(other).equals(home.folder())) {
             throw new InvalidConfiguration(file() + " is the configuration of the node with the folder " + other
                     + ": name another file with --config, or remove that one");
@@ -350,29 +293,37 @@ public final class NodeOptions {
         }
     }
 
-    /// The configuration file for later starts.
+    /// Returns the configuration file for later starts.
     public ConfigFile toKeep(NodeConfig used) throws InvalidConfiguration {
+        Map<Setting<?>, Optional<?>> resolved = resolved(used);
         Map<String, String> values = new LinkedHashMap<>();
-        values.put(ConfigFile.ID, used.node().value());
-        values.put(ConfigFile.FOLDER, used.folder().toString());
-        values.put(ConfigFile.STATE, used.state().toString());
-        values.put(ConfigFile.LISTEN, used.listen().toString());
-        if (!used.address().equals(used.listen())) {
-            values.put(ConfigFile.ADVERTISE, used.address().toString());
-        }
-        used.secret()
-                .ifPresent(secret ->
-                        values.put(ConfigFile.SECRET_FILE, secret.file().toString()));
-        values.put(ConfigFile.HTTP, used.http().toString());
-        values.putAll(settings.texts(HistoryOptions.KEYS));
-        values.putAll(settings.texts(List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE, ConfigFile.OWNERS)));
-        values.putAll(settings.texts(RateOptions.KEYS));
-        values.putAll(HttpsOptions.toKeep(settings));
-        String format = settings.get(ConfigFile.LOG_FORMAT, LogFormat.TEXT, LogFormat::parse);
-        if (!format.equals(LogFormat.TEXT)) {
-            values.put(ConfigFile.LOG_FORMAT, format);
+        for (Setting<?> setting : SettingsTable.ALL) {
+            resolved.getOrDefault(setting, settings.text(setting))
+                    .ifPresent(value -> values.put(setting.key(), value.toString()));
         }
         return new ConfigFile(file(), values);
+    }
+
+    /// Returns the settings that are saved as the node has resolved them, such as absolute paths, rather than as
+    /// the user wrote them. A setting with an empty value is not saved.
+    private Map<Setting<?>, Optional<?>> resolved(NodeConfig used) throws InvalidConfiguration {
+        boolean hasHttps = settings.has(SettingsTable.HTTPS);
+        Map<Setting<?>, Optional<?>> resolved = new LinkedHashMap<>();
+        resolved.put(SettingsTable.ID, Optional.of(used.node().value()));
+        resolved.put(SettingsTable.FOLDER, Optional.of(used.folder()));
+        resolved.put(SettingsTable.STATE, Optional.of(used.state()));
+        resolved.put(SettingsTable.LISTEN, Optional.of(used.listen()));
+        resolved.put(SettingsTable.ADVERTISE, Optional.of(used.address()).filter(one -> !one.equals(used.listen())));
+        resolved.put(SettingsTable.SECRET_FILE, used.secret().map(Secret::file));
+        resolved.put(SettingsTable.HTTP, Optional.of(used.http()));
+        resolved.put(SettingsTable.HTTPS, hasHttps ? Optional.of(settings.get(SettingsTable.HTTPS)) : Optional.empty());
+        for (Setting<Optional<Path>> file : List.of(SettingsTable.HTTPS_CERTIFICATE, SettingsTable.HTTPS_KEY)) {
+            resolved.put(file, hasHttps ? Optional.of(tlsFile(file)) : Optional.empty());
+        }
+        resolved.put(
+                SettingsTable.LOG_FORMAT,
+                Optional.of(settings.get(SettingsTable.LOG_FORMAT)).filter(format -> !format.equals(LogFormat.TEXT)));
+        return resolved;
     }
 
     /// The settings of a file alone, without options and environment.
@@ -383,18 +334,18 @@ public final class NodeOptions {
     }
 
     public Address http() throws InvalidConfiguration {
-        return settings.address(ConfigFile.HTTP, USUAL_HTTP);
+        return settings.get(SettingsTable.HTTP);
     }
 
     public NodeHome home() throws InvalidConfiguration {
-        Path path = settings.path(ConfigFile.FOLDER);
+        Path path = settings.get(SettingsTable.FOLDER).orElse(null);
         if (path == null) {
             throw new InvalidConfiguration(
                     "no folder is named: --folder DIR, or folder = \"/srv/shared\" in " + file());
         }
-        Path beside = settings.path(ConfigFile.STATE);
+        Path beside = settings.get(SettingsTable.STATE).orElse(null);
         return new NodeHome(
-                settings.get(ConfigFile.ID, hostName(), NodeId::typed),
+                settings.get(SettingsTable.ID, hostName()),
                 path,
                 beside == null ? NodeConfig.defaultState(path) : beside);
     }

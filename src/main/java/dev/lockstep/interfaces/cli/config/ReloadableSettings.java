@@ -1,25 +1,18 @@
 package dev.lockstep.interfaces.cli.config;
 
+import dev.lockstep.base.model.Retention;
 import dev.lockstep.disk.state.InvalidConfiguration;
-import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.cli.text.Table;
 import dev.lockstep.interfaces.node.config.RateLimits;
 import dev.lockstep.interfaces.node.config.Tuning;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
 
-/// The settings that a running node reads again: the rates whenever the configuration file is saved, the others only on
-/// a reload, because a half-edited limit could remove history.
+/// The settings that a running node reads again: the rates whenever the configuration file is saved, the others
+/// only on a reload, because a half-edited limit could remove history.
 final class ReloadableSettings implements Tuning {
-    static final String CHECK_EVERY = "30d";
-    static final String UNDONE_AGE = "0d";
-    static final List<String> KEYS = Stream.of(
-                    HistoryOptions.KEYS, List.of(ConfigFile.CHECK_EVERY, ConfigFile.UNDONE_AGE), RateOptions.KEYS)
-            .flatMap(List::stream)
-            .toList();
-
     private final Path file;
     private final Reading reading;
     private final Settings atStart;
@@ -44,18 +37,35 @@ final class ReloadableSettings implements Tuning {
         this.atStart = atStart;
         this.loaded = atStart;
         this.values = values(atStart);
-        this.rates = RateOptions.limits(atStart);
+        this.rates = limits(atStart);
     }
 
     static Values values(Settings settings) throws InvalidConfiguration {
         return new Values(
-                HistoryOptions.retention(settings),
-                duration(settings, ConfigFile.CHECK_EVERY, CHECK_EVERY),
-                duration(settings, ConfigFile.UNDONE_AGE, UNDONE_AGE));
+                retention(settings), settings.get(SettingsTable.CHECK_EVERY), settings.get(SettingsTable.UNDONE_AGE));
     }
 
-    private static Duration duration(Settings settings, String key, String usual) throws InvalidConfiguration {
-        return settings.get(key, usual, text -> Duration.ofSeconds(Amount.seconds(text, 0)));
+    private static Retention retention(Settings settings) throws InvalidConfiguration {
+        Duration age = settings.get(SettingsTable.HISTORY_AGE);
+        long count = settings.get(SettingsTable.HISTORY_COUNT);
+        OptionalLong bytes = settings.get(SettingsTable.HISTORY_BYTES);
+        // A file that only spells out the defaults must behave like a file without these settings.
+        boolean isCountAsFolder =
+                !settings.has(SettingsTable.HISTORY_COUNT) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
+        return new Retention(
+                age.isZero() ? Retention.FOR_EVER : age,
+                bytes.orElse(Retention.DEFAULT.bytesMax()),
+                count,
+                bytes.isEmpty(),
+                isCountAsFolder);
+    }
+
+    static RateLimits limits(Settings settings) throws InvalidConfiguration {
+        return new RateLimits(settings.get(SettingsTable.SEND_RATE), settings.get(SettingsTable.RECEIVE_RATE));
+    }
+
+    private static String text(long rate) {
+        return rate == 0 ? "without a limit" : Table.rate(rate);
     }
 
     @Override
@@ -69,7 +79,7 @@ final class ReloadableSettings implements Tuning {
         if (millis != savedMillis && millis != 0) {
             savedMillis = millis;
             try {
-                limit(RateOptions.limits(reading.read()));
+                limit(limits(reading.read()));
             } catch (InvalidConfiguration mistake) {
                 LogFormat.tell(mistake.getMessage() + "; the rates stay as they were");
             }
@@ -79,7 +89,7 @@ final class ReloadableSettings implements Tuning {
 
     private synchronized void limit(RateLimits read) {
         if (!read.equals(rates)) {
-            LogFormat.tell("the rates have changed: " + RateOptions.text(read));
+            LogFormat.tell("the rates have changed: send " + text(read.send()) + ", receive " + text(read.receive()));
         }
         rates = read;
     }
@@ -87,13 +97,19 @@ final class ReloadableSettings implements Tuning {
     @Override
     public Reloaded reload() throws InvalidConfiguration {
         Settings now = reading.read();
-        return take(now, values(now), RateOptions.limits(now));
+        return take(now, values(now), limits(now));
     }
 
     private synchronized Reloaded take(Settings now, Values read, RateLimits limits) {
         Reloaded reloaded = new Reloaded(
-                now.differences(loaded).filter(KEYS::contains).toList(),
-                now.differences(atStart).filter(key -> !KEYS.contains(key)).toList());
+                now.differences(loaded)
+                        .filter(Setting::isReloadable)
+                        .map(Setting::key)
+                        .toList(),
+                now.differences(atStart)
+                        .filter(setting -> !setting.isReloadable())
+                        .map(Setting::key)
+                        .toList());
         loaded = now;
         values = read;
         limit(limits);

@@ -1,5 +1,5 @@
-/// The settings of this machine's nodes, and the service that runs them. In: options, environment and configuration
-/// files. Out: a [dev.lockstep.interfaces.node.config.NodeConfig] for each folder.
+/// The settings of this machine's nodes, and the service that runs them. In: options, environment and
+/// configuration files. Out: a [dev.lockstep.interfaces.node.config.NodeConfig] for each folder.
 ///
 /// May use `api`, `cli.text`, `members`, `members.setup`, `node.checks`, `node.config` and `state`.
 @NullMarked

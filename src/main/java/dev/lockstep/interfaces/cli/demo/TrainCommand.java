@@ -15,6 +15,7 @@ import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.api.ApiServer;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.config.ConfigFile;
+import dev.lockstep.interfaces.cli.config.SettingsTable;
 import dev.lockstep.interfaces.cli.server.NodeRun;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.Node;
@@ -132,12 +133,12 @@ public final class TrainCommand implements Callable<Integer> {
         new ConfigFile(
                         file,
                         Map.of(
-                                ConfigFile.ID,
+                                SettingsTable.ID.key(),
                                 name,
-                                ConfigFile.FOLDER,
+                                SettingsTable.FOLDER.key(),
                                 home.resolve(name).toString()))
                 .write();
-        Path folder = Path.of(Objects.requireNonNull(ConfigFile.read(file).get(ConfigFile.FOLDER)));
+        Path folder = Path.of(Objects.requireNonNull(ConfigFile.read(file).get(SettingsTable.FOLDER)));
         return new NodeConfig(
                 new NodeHome(new NodeId(name), folder, NodeConfig.defaultState(folder)),
                 new Address("127.0.0.1", LocalNodes.freePort()),

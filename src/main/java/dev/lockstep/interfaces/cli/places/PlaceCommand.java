@@ -10,6 +10,7 @@ import dev.lockstep.interfaces.cli.client.Candidate;
 import dev.lockstep.interfaces.cli.config.ConfigFile;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.config.InstalledService;
+import dev.lockstep.interfaces.cli.config.SettingsTable;
 import dev.lockstep.interfaces.cli.health.PlaceOffers;
 import dev.lockstep.interfaces.cli.hooks.Hook;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -158,7 +159,7 @@ public final class PlaceCommand implements Callable<Integer> {
         List<Path> own = new ArrayList<>(List.of(Hook.FILE, api.configuration()));
         for (ConfigFile file : Folders.all(Candidate.usualConfiguration())) {
             own.add(file.path());
-            Stream.ofNullable(file.get(ConfigFile.STATE)).map(Path::of).forEach(own::add);
+            Stream.ofNullable(file.get(SettingsTable.STATE)).map(Path::of).forEach(own::add);
         }
         for (Path one : own.stream().map(Folders::real).toList()) {
             if (one.startsWith(real) || real.startsWith(one)) {

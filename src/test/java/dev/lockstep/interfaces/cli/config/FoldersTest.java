@@ -19,13 +19,13 @@ final class FoldersTest {
     private Path setUp(String folder) throws IOException {
         Path first = home.resolve("lockstep.toml");
         Path file = Folders.fileFor(home.resolve(folder), first);
-        Address listen = Folders.free(OwnAddress.EXAMPLE, ConfigFile.LISTEN, file, first);
+        Address listen = Folders.free(OwnAddress.EXAMPLE, SettingsTable.LISTEN, file, first);
         new ConfigFile(
                         file,
                         Map.of(
-                                ConfigFile.FOLDER,
+                                SettingsTable.FOLDER.key(),
                                 home.resolve(folder).toString(),
-                                ConfigFile.LISTEN,
+                                SettingsTable.LISTEN.key(),
                                 listen.toString()))
                 .write();
         return file;
@@ -41,7 +41,7 @@ final class FoldersTest {
                         "lockstep.d/photos.toml",
                         "lockstep.d/photos-2.toml",
                         "lockstep.d/photos.toml");
-        assertThat(Folders.all(files.getFirst()).stream().map(file -> file.get(ConfigFile.LISTEN)))
+        assertThat(Folders.all(files.getFirst()).stream().map(file -> file.get(SettingsTable.LISTEN)))
                 .containsExactlyInAnyOrder("10.0.0.1:8001", "10.0.0.1:8002", "10.0.0.1:8003");
     }
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// What people write into `lockstep.toml` and behind options is understood, or refused by one line that says where
-/// it is written, what is wrong with it, and how to write it.
+/// What people write into `lockstep.toml` and behind options is understood, or refused by one line that says
+/// where it is written, what is wrong with it, and how to write it.
 class SettingsTest {
     @TempDir
     private Path home;

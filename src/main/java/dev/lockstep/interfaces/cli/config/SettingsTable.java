@@ -1,0 +1,221 @@
+package dev.lockstep.interfaces.cli.config;
+
+import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Retention;
+import dev.lockstep.cluster.members.OwnAddress;
+import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.interfaces.cli.config.Setting.TakesEffect;
+import dev.lockstep.interfaces.cli.text.Amount;
+import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.node.config.RateLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The table of all settings of a node. The keys of the configuration file, the environment variables, the
+/// command-line options with their help, the list of reloadable settings, docs/settings.md and the comments in a
+/// new configuration file all come from this table.
+///
+/// To add a setting:
+///
+/// 1. Add a constant below, and add it to [#ALL].
+/// 2. Read the value with `settings.get(SETTING)`. A setting that needs a restart is read in [NodeOptions]. For a
+///    reloadable one, choose [TakesEffect#ON_RELOAD], add a component to `Tuning.Values`, and fill it in
+///    [ReloadableSettings#values(Settings)]. The node has to call `Tuning.values()` each time it needs the value.
+/// 3. Run `./test GeneratedTextsTest`. It prints the commands that regenerate the manual and the configuration
+/// file.
+public final class SettingsTable {
+    static final Address LOCAL_API = new Address("127.0.0.1", 9001);
+    private static final Address PUBLIC_API = new Address("0.0.0.0", 9443);
+    private static final String AS_LARGE_AS_FOLDER = "folder";
+
+    public static final Setting<NodeId> ID = Setting.withExample(
+            "id",
+            TakesEffect.ON_RESTART,
+            "server1",
+            value -> value.parse(NodeId::typed),
+            "Name of the node in its cluster. The default is the host name.");
+
+    public static final Setting<Optional<Path>> FOLDER = Setting.withExample(
+            "folder", TakesEffect.ON_RESTART, "/srv/shared", SettingValue::path, "The directory to replicate.");
+
+    public static final Setting<Optional<Path>> STATE = Setting.withExample(
+            "state",
+            TakesEffect.ON_RESTART,
+            "/srv/.lockstep/shared",
+            SettingValue::path,
+            "The private state directory of the node. The default is .lockstep/NAME next to the folder."
+                    + " If that cannot be created, it is lockstep/NAME in /var/lib or ~/.local/state.");
+
+    static final Setting<Address> LISTEN = Setting.withExample(
+            "listen",
+            TakesEffect.ON_RESTART,
+            "10.0.0.1:8001",
+            value -> value.address(OwnAddress.EXAMPLE),
+            "The address (HOST:PORT) on which this node accepts connections from the other nodes.");
+
+    static final Setting<Address> ADVERTISE = Setting.withExample(
+            "advertise",
+            TakesEffect.ON_RESTART,
+            "203.0.113.7:8001",
+            value -> value.address(OwnAddress.EXAMPLE),
+            "The address (HOST:PORT) that the other nodes connect to if it differs from the listen"
+                    + " address, for example behind NAT. See docs/offices.md.");
+
+    static final Setting<Optional<Path>> SECRET_FILE = Setting.withExample(
+            "secret-file",
+            TakesEffect.ON_RESTART,
+            "/etc/lockstep/secret",
+            SettingValue::path,
+            "The file with the shared secret. Machines that know the secret can join with `lockstep up`,"
+                    + " without an invitation. See docs/up.md.");
+
+    static final Setting<Address> HTTP = Setting.withDefault(
+            "http",
+            TakesEffect.ON_RESTART,
+            LOCAL_API.toString(),
+            value -> value.address(LOCAL_API),
+            "The address of the API for commands and programs on this machine. It must be a loopback" + " address.");
+
+    static final Setting<Duration> HISTORY_AGE = Setting.withDefault(
+            "history-age",
+            TakesEffect.ON_RELOAD,
+            "30d",
+            SettingsTable::duration,
+            "How long old versions are kept: a number followed by m, h, d or w. 0d keeps them"
+                    + " indefinitely. They are pruned earlier if the disk runs out of free space.");
+
+    static final Setting<OptionalLong> HISTORY_BYTES = Setting.withDefault(
+            "history-bytes",
+            TakesEffect.ON_RELOAD,
+            AS_LARGE_AS_FOLDER,
+            value -> value.parse(SettingsTable::historyBytes),
+            "The maximum total size of the old versions on this node: a number followed by K, M, G or T."
+                    + " The value \"folder\" means 10G plus the largest size that the folder has had within"
+                    + " history-age.");
+
+    static final Setting<Long> HISTORY_COUNT = Setting.withDefault(
+            "history-count",
+            TakesEffect.ON_RELOAD,
+            Integer.toString(Retention.COUNT_FLOOR),
+            value -> value.parse(Amount::count),
+            "The maximum number of old versions on this node. With the default, the limit is raised by"
+                    + " the number of files in the folder.");
+
+    static final Setting<Duration> CHECK_EVERY = Setting.withDefault(
+            "check-every",
+            TakesEffect.ON_RELOAD,
+            "30d",
+            SettingsTable::duration,
+            "How often the node slowly reads all its files again to detect disk corruption: a number"
+                    + " followed by h, d or w. 0d disables the check.");
+
+    static final Setting<Duration> UNDONE_AGE = Setting.withDefault(
+            "undone-age",
+            TakesEffect.ON_RELOAD,
+            "0d",
+            SettingsTable::duration,
+            "How long a reader keeps its copies of the local changes that it has reverted: a number"
+                    + " followed by m, h, d or w. 0d keeps them until you delete them. See docs/readers.md.");
+
+    static final Setting<Boolean> OWNERS = Setting.withDefault(
+            "owners",
+            TakesEffect.ON_RESTART,
+            OwnerKinds.NAMES,
+            value -> value.parse(OwnerKinds::isNumbers),
+            "How file owners are replicated: \"names\" or \"numbers\". The value \"numbers\" permanently"
+                    + " switches the whole cluster to numeric user and group ids, including root. See docs/owner.md.");
+
+    static final Setting<Long> SEND_RATE = Setting.withDefault(
+            "send-rate",
+            TakesEffect.ON_SAVE,
+            "0",
+            value -> value.parse(SettingsTable::rate),
+            "The bandwidth limit for file data that this node sends over WAN links, such as 8Mbit or 1MB."
+                    + " 0 means no limit.");
+
+    static final Setting<Long> RECEIVE_RATE = Setting.withDefault(
+            "receive-rate",
+            TakesEffect.ON_SAVE,
+            "0",
+            value -> value.parse(SettingsTable::rate),
+            "The bandwidth limit for file data that this node receives over WAN links, such as 8Mbit or"
+                    + " 1MB. 0 means no limit.");
+
+    static final Setting<Address> HTTPS = Setting.withExample(
+            "https",
+            TakesEffect.ON_RESTART,
+            PUBLIC_API.toString(),
+            value -> value.address(PUBLIC_API),
+            "The address (HOST:PORT) on which other machines can use the dashboard and the API, with TLS"
+                    + " and credentials. This is disabled by default. See docs/api.md.");
+
+    static final Setting<Optional<Path>> HTTPS_CERTIFICATE = Setting.withExample(
+            "https-certificate",
+            TakesEffect.ON_RESTART,
+            "/etc/lockstep/web.crt",
+            SettingValue::readableFile,
+            "The PEM file with the certificate chain for the https address.");
+
+    static final Setting<Optional<Path>> HTTPS_KEY = Setting.withExample(
+            "https-key",
+            TakesEffect.ON_RESTART,
+            "/etc/lockstep/web.key",
+            SettingValue::readableFile,
+            "The PEM file (PKCS #8) with the private key of the https certificate.");
+
+    static final Setting<String> LOG_FORMAT = Setting.withDefault(
+            "log-format",
+            TakesEffect.ON_RESTART,
+            LogFormat.TEXT,
+            value -> value.parse(LogFormat::parse),
+            "The format of the log messages of the node: text or json.");
+
+    /// All settings, in the order in which they are listed to users.
+    static final List<Setting<?>> ALL = List.of(
+            ID,
+            FOLDER,
+            STATE,
+            LISTEN,
+            ADVERTISE,
+            SECRET_FILE,
+            HTTP,
+            HISTORY_AGE,
+            HISTORY_BYTES,
+            HISTORY_COUNT,
+            CHECK_EVERY,
+            UNDONE_AGE,
+            OWNERS,
+            SEND_RATE,
+            RECEIVE_RATE,
+            HTTPS,
+            HTTPS_CERTIFICATE,
+            HTTPS_KEY,
+            LOG_FORMAT);
+
+    static final List<String> KEYS = ALL.stream().map(Setting::key).toList();
+
+    private SettingsTable() {}
+
+    private static Duration duration(SettingValue value) throws InvalidConfiguration {
+        return Duration.ofSeconds(value.parse(text -> Amount.seconds(text, 0)));
+    }
+
+    /// @return empty if the limit follows the size of the folder
+    private static OptionalLong historyBytes(String text) {
+        return text.strip().equalsIgnoreCase(AS_LARGE_AS_FOLDER)
+                ? OptionalLong.empty()
+                : OptionalLong.of(Amount.bytes(text, 1));
+    }
+
+    private static long rate(String text) {
+        long rate = Amount.rate(text);
+        if (rate > 0 && rate < RateLimits.BYTES_PER_SECOND_MIN) {
+            throw new IllegalArgumentException("too low: " + text + "; the least is 128kbit, and 0 is no limit");
+        }
+        return rate;
+    }
+}
