@@ -1,6 +1,7 @@
-# After mvn -Pdist package: docker build --tag lockstep .
-# The archive for arm64 has no Java: --platform linux/arm64 --build-arg BASE=eclipse-temurin:25-jre
-# No step runs a program, so a machine of either kind builds both images.
+# Build the archives with `mvn -Pdist package`, and then the image with `docker build --tag lockstep .`
+# The arm64 archive does not include Java. For arm64, add these options:
+# --platform linux/arm64 --build-arg BASE=eclipse-temurin:25-jre
+# No build step runs a program, so both images can be built on either architecture.
 ARG BASE=debian:bookworm-slim
 
 FROM scratch AS archive
@@ -14,11 +15,13 @@ COPY --from=archive /lockstep-*/lockstep /opt/lockstep/lockstep-program
 COPY src/dist/container.sh /usr/local/bin/
 COPY src/dist/container.sh /usr/local/bin/lockstep
 ENV PATH=$PATH:/opt/lockstep
-# The folder is /srv/shared; its state and the settings are in /srv/.lockstep. All belong on one volume.
+# The folder is /srv/shared. Its state and the settings are in /srv/.lockstep. Keep both directories on one
+# volume.
 ENV LOCKSTEP_FOLDER=/srv/shared
 VOLUME /srv
 EXPOSE 8001
-# Healthy while the node answers, also without a majority: Swarm would end the nodes that the others wait for.
+# The container is healthy as long as the node responds, even without a majority. Otherwise Docker Swarm would
+# stop the nodes that are needed to form a majority again.
 HEALTHCHECK --start-period=5m --interval=10s --retries=9 CMD lockstep members > /dev/null || exit 1
 ENTRYPOINT ["container.sh"]
 CMD ["node"]

@@ -1,15 +1,17 @@
-# Three nodes on this machine. Each has its folder in data/containers/NODE/shared. How to start them: docs/containers.md
+# Runs three nodes on this machine. The folder of each node is data/containers/NODE/shared. See docs/containers.md
+# for how to start the nodes.
 x-node: &node
   build: .
   command: up --with node1,node2,node3 --secret-file /run/secrets/lockstep --owners numbers
   secrets: [lockstep]
   restart: unless-stopped
-  # To ask the kernel whether a program has a file open.
+  # The node needs CAP_LEASE to ask the kernel whether a program has a file open.
   cap_add: [LEASE]
-  # A node that is killed before its last sync takes the next boot for a power loss.
+  # The node needs time for its final sync. If it is killed earlier, it assumes a power loss after the next
+  # reboot.
   stop_grace_period: 90s
 
-# The nodes know each other by name, because the next container may have another address.
+# The nodes address each other by name, because a recreated container may get a different IP address.
 services:
   node1:
     <<: *node

@@ -1,5 +1,6 @@
 #cloud-config
-# The same user data for every server: docs/automation.md. Fill in SECRET, URL and SHA256, and the names after --with.
+# Use the same user data for every server; see docs/automation.md. Fill in SECRET, URL, SHA256, and the server
+# names after --with.
 write_files:
   - path: /etc/lockstep/secret
     permissions: "0600"

@@ -59,7 +59,8 @@ metadata:
   name: lockstep
   namespace: lockstep
 rules:
-  # The first pod creates this Secret, so no upgrade replaces it. The right to create cannot be bound to a name.
+  # The first pod creates the Secret lockstep-cluster, so that a Helm upgrade never replaces it. Kubernetes
+  # cannot restrict the create permission to one name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]
@@ -95,7 +96,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: lockstep
-  # One at a time, so that a majority remains.
+  # Pods are updated one at a time, so that the cluster keeps its majority.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 1}
@@ -161,10 +162,11 @@ spec:
           env:
             - name: NODE
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-          # Mounts reach the machine only from a privileged container.
+          # Only a privileged container can propagate its mounts to the host.
           securityContext:
             privileged: true
-          # Ready once the kubelet knows the driver, and the node has its role and its files. Else the line says why.
+          # The container is ready once the kubelet has registered the driver and the node has its role in the
+          # cluster and its files. Until then, the probe prints the reason.
           readinessProbe:
             exec:
               command:
@@ -207,7 +209,7 @@ spec:
           hostPath:
             path: /var/lib/kubelet/pods
             type: Directory
-        # For the container "volumes" alone.
+        # Only the container "volumes" gets the credentials of the service account.
         - name: account
           projected:
             sources:
@@ -225,6 +227,6 @@ metadata:
 spec:
   attachRequired: false
   podInfoOnMount: true
-  # The kubelet passes fsGroup to the driver, and changes no file itself.
+  # The kubelet passes fsGroup to the driver, and does not change any files itself.
   fsGroupPolicy: File
   volumeLifecycleModes: [Persistent]

@@ -1,6 +1,6 @@
 ---
-# Sets the servers up, adds new ones and upgrades them: docs/automation.md
-- name: One folder on all servers
+# Sets up the servers, adds new servers, and upgrades existing servers. See docs/automation.md.
+- name: Replicate one folder to all servers
   hosts: lockstep
   become: true
   gather_facts: false

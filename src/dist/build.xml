@@ -1,6 +1,6 @@
-<!-- Makes the archives and the packages. Before it runs, Maven has built the program in target/, linked its Java runtime into
+<!-- Builds the archives and the packages. Before this file runs, Maven has built the program in target/, linked its Java runtime into
      target/dist/home/runtime, and put the native library for arm64 into target/dist/arm64.
-     It has also written LIBRARIES.md and NOTICES.txt into target/dist/home. The builds for arm64 use the machine's Java. -->
+     Maven has also written LIBRARIES.md and NOTICES.txt into target/dist/home. The builds for arm64 use the machine's Java. -->
 <project name="dist" default="dist" xmlns:if="ant:if">
   <property name="target" location="${project.build.directory}"/>
   <property name="dist" location="${target}/dist"/>
@@ -53,12 +53,12 @@
     <copy todir="${home}/lib/lib">
       <fileset dir="${target}/lib" excludes="rocksdbjni-*.jar,ratis-thirdparty-misc-*.jar"/>
     </copy>
-    <!-- Both hold native libraries for other systems. That of RocksDB for this one is beside the jar. -->
+    <!-- Both jars contain native libraries for other platforms. RocksDB's library for this platform is next to its jar. -->
     <slim library="rocksdbjni" excludes="*.so"/>
     <slim library="ratis-thirdparty-misc" excludes="META-INF/native/*.dll,META-INF/native/*.jnilib"/>
   </target>
 
-  <!-- A cache fits only the runtime that made it, and jars of the same size and time. -->
+  <!-- An AOT cache works only with the Java runtime that created it, and with jars of the same size and mtime. -->
   <target name="cache">
     <exec executable="scripts/build/train.sh" failonerror="true">
       <arg value="${home}/lib"/>
@@ -93,7 +93,7 @@
     </copy>
   </target>
 
-  <!-- The archive, the Debian package, and where rpmbuild is installed the RPM. -->
+  <!-- Builds the archive and the Debian package, and also the RPM if rpmbuild is installed. -->
   <macrodef name="pack">
     <attribute name="from"/>
     <attribute name="architecture"/>

@@ -1,19 +1,21 @@
 #!/bin/bash
-# The first process of a container and, under the name lockstep, every command in it. The program is lockstep-program.
+# The entry point of the container. This script is also installed as `lockstep`, so it wraps every Lockstep
+# command in the container. The actual program is installed as `lockstep-program`.
 folder=${LOCKSTEP_FOLDER:-/srv/shared}
 volume=$(dirname -- "$folder")
 state=${LOCKSTEP_STATE:-$volume/.lockstep/$(basename -- "$folder")}
 kept=$volume/.lockstep/lockstep.toml
 
-# In a pod of the Helm chart, the container of `lockstep volumes kubernetes` writes the secret, the addresses of the other pods,
-# and on one machine of a new cluster the file "found". The addresses change, so `up` reads them again each minute.
+# In a pod of the Helm chart, the container that runs `lockstep volumes kubernetes` writes the secret and the
+# addresses of the other pods to files. On one machine of a new cluster, it also writes the file "found". The
+# addresses can change, so `up` times out after a minute and is restarted with the current addresses.
 is_pod=
 if [[ ${0##*/} != lockstep && ${1:-} = pod ]]; then
   is_pod=yes
   handed=$volume/.lockstep/kubernetes
   trap 'exit 143' TERM INT
-  [ -s "$handed/with" ] || echo "lockstep: waiting for the container \"volumes\" of this pod; its log says why" >&2
-  # An administrator creates "hold" for commands that need a stopped node.
+  [ -s "$handed/with" ] || echo "lockstep: waiting for the container \"volumes\" of this pod; see that container's log for the reason" >&2
+  # An administrator can create the file "hold" to run commands that require the node to be stopped.
   [ ! -e "$handed/hold" ] || echo "lockstep: the node does not start until $handed/hold is deleted" >&2
   until [[ -s $handed/with && ! -e $handed/hold ]]; do
     sleep 1 &
@@ -25,7 +27,8 @@ if [[ ${0##*/} != lockstep && ${1:-} = pod ]]; then
   set -- up "$@" --with "$(<"$handed/with")" --join-only --timeout 60
 fi
 
-# The settings are kept on the volume, unless the container has its own. A node that an older image has set up has none.
+# The settings are stored on the volume, unless the container has its own settings. A node that was set up by an
+# older image has no settings file.
 own=${XDG_CONFIG_HOME:-${HOME:-}/.config}/lockstep
 [ "$EUID" -ne 0 ] || own=/etc/lockstep
 is_usual=
@@ -36,7 +39,8 @@ if [[ -z ${LOCKSTEP_CONFIG:-} && ! -e $own ]]; then
   [[ ! -w $volume || " $*" =~ \ --(config|folder|state) ]] || is_usual=yes
 fi
 
-# Neither the container's own file system nor an anonymous volume is there for the next container.
+# Warn if the state is on the container's own file system or on an anonymous volume, because neither is available
+# to the next container.
 if [[ -n $is_usual && ${1:-} =~ ^(init|join|up|node)$ ]]; then
   existing=$state
   until [ -e "$existing" ]; do existing=$(dirname -- "$existing"); done
@@ -47,8 +51,8 @@ fi
 
 [[ ${0##*/} != lockstep && ${1:-} =~ ^(node|up)$ ]] || exec lockstep-program "$@"
 
-# Docker starts a container again whatever its exit status was. A node that cannot run until somebody has done something
-# would end again and again, so its container waits here.
+# Docker restarts a container regardless of its exit status. A node that needs an administrator's help would exit
+# and restart endlessly, so its container waits here instead.
 is_blank=
 [[ $1 != node || -z $is_usual || -e $kept || -e $state/identity ]] || is_blank=yes
 lockstep-program "$@" <&0 &
@@ -56,8 +60,8 @@ trap 'kill "$!"; wait "$!"; exit "$?"' TERM INT
 wait "$!"
 status=$?
 if [[ -n $is_blank && $status =~ ^[17]$ ]]; then
-  echo "lockstep: this container waits until its node is set up; give that command --no-start" >&2
-  # That command locks the state until it ends.
+  echo "lockstep: this container waits until its node is set up; run the setup command with --no-start" >&2
+  # The setup command holds a lock on the state directory until it exits.
   until [ -e "$state/identity" ] && flock --nonblock "$state" true; do
     sleep 1 &
     wait "$!"
@@ -66,7 +70,7 @@ if [[ -n $is_blank && $status =~ ^[17]$ ]]; then
 elif [[ -n $is_pod && $status = 4 ]]; then
   exec "$0" pod
 elif [ "$status" = 7 ]; then
-  echo "lockstep: this container waits until it is stopped; once this is mended, start it again" >&2
+  echo "lockstep: this container waits until it is stopped; fix the problem above, then restart the container" >&2
   sleep infinity &
   wait "$!"
 fi

@@ -1,4 +1,4 @@
-# The archive as a package for Fedora, RHEL and openSUSE. build.xml defines the macros archive and program_version.
+# Packages the archive for Fedora, RHEL and openSUSE. build.xml defines the macros archive and program_version.
 %global __os_install_post %{nil}
 %global _build_id_links none
 %global debug_package %{nil}
@@ -16,7 +16,7 @@ Requires: java-25-openjdk-headless
 
 %description
 Each server keeps the folder on its own disk. A change on one server is
-agreed by a majority of the servers (Raft) and then placed on all of them.
+committed by a majority of the servers (Raft) and then written to all of them.
 
 %install
 home=%{buildroot}/usr/lib/lockstep
@@ -34,11 +34,12 @@ mv "$home"/share/*.md "$home/share/docs" "$home/share/deploy" "$home/share/monit
 rm -r "$home/share"
 
 %pre
-# userdel keeps a group that has other members.
+# The group may exist without the user, because userdel keeps a group that has other members.
 getent group lockstep >/dev/null || groupadd --system lockstep
 getent passwd lockstep >/dev/null || useradd --system --gid lockstep --no-create-home --home-dir /nonexistent --shell /sbin/nologin lockstep
 
-# A new node is started by `lockstep init` or `lockstep join`, an upgraded one here, once the old files are gone.
+# This script restarts an upgraded node after the old files were removed. A new node is started by `lockstep init`
+# or `lockstep join` instead.
 %posttrans
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload

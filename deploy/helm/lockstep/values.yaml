@@ -1,30 +1,32 @@
 image:
   repository: lockstep
-  # By default the version of the chart's application.
+  # The default is the appVersion of the chart.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# On each machine: all volumes, their history and the state of the node. Best on a disk of its own.
+# The directory on each machine that holds all volumes, their history and the state of the node. A dedicated disk
+# is recommended.
 directory: /var/lib/lockstep
 # The kubelet's --root-dir.
 kubeletDirectory: /var/lib/kubelet
 
-# On the network of each machine. The API listens on 127.0.0.1 alone.
+# These ports are opened on the host network of each machine. The API listens only on 127.0.0.1.
 ports:
   peers: 8001
   api: 9801
 
-# Further settings of the nodes, by the keys of lockstep.toml, such as history-age: 90d.
+# Additional settings for the nodes, with the same keys as in lockstep.toml, such as history-age: 90d.
 settings: {}
 
 storageClass:
   name: lockstep
   reclaimPolicy: Delete
-  # Whether pods start without a majority of Lockstep's nodes, on the files that their machine has.
+  # Whether pods may start with the possibly stale files on their machine if no majority of the Lockstep nodes is
+  # reachable.
   staleStart: false
 
-# The machines that have the volumes. Pods with such a volume run only there.
+# Selects the machines that store the volumes. Pods that use a Lockstep volume can run only on these machines.
 nodeSelector:
   kubernetes.io/os: linux
 tolerations: []

@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: lockstep
-  # One at a time, so that a majority remains.
+  # Pods are updated one at a time, so that the cluster keeps its majority.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 1}
@@ -85,10 +85,11 @@ spec:
           env:
             - name: NODE
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-          # Mounts reach the machine only from a privileged container.
+          # Only a privileged container can propagate its mounts to the host.
           securityContext:
             privileged: true
-          # Ready once the kubelet knows the driver, and the node has its role and its files. Else the line says why.
+          # The container is ready once the kubelet has registered the driver and the node has its role in the
+          # cluster and its files. Until then, the probe prints the reason.
           readinessProbe:
             exec:
               command:
@@ -128,7 +129,7 @@ spec:
           hostPath:
             path: {{ $kubelet }}/pods
             type: Directory
-        # For the container "volumes" alone.
+        # Only the container "volumes" gets the credentials of the service account.
         - name: account
           projected:
             sources:

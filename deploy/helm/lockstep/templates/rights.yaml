@@ -42,7 +42,8 @@ metadata:
   name: lockstep
   namespace: {{ .Release.Namespace }}
 rules:
-  # The first pod creates this Secret, so no upgrade replaces it. The right to create cannot be bound to a name.
+  # The first pod creates the Secret lockstep-cluster, so that a Helm upgrade never replaces it. Kubernetes
+  # cannot restrict the create permission to one name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]

@@ -5,7 +5,7 @@ metadata:
 spec:
   attachRequired: false
   podInfoOnMount: true
-  # The kubelet passes fsGroup to the driver, and changes no file itself.
+  # The kubelet passes fsGroup to the driver, and does not change any files itself.
   fsGroupPolicy: File
   volumeLifecycleModes: [Persistent]
 ---

@@ -1,12 +1,14 @@
 ---
-# Required: lockstep_package, a .deb on the control machine or its URL, and lockstep_secret.
+# Two variables are required: lockstep_secret, and lockstep_package (a .deb file on the control machine, or its
+# URL).
 
-# For a URL, such as sha256:9f86d0...; without it the package is downloaded at each run.
+# The checksum of the package if lockstep_package is a URL, such as sha256:9f86d0... Without a checksum, the
+# package is downloaded on every run.
 lockstep_checksum: ""
 lockstep_folder: /srv/shared
-# The names or addresses at which the servers reach each other, in the same order for all.
+# The names or addresses at which the servers reach each other. The order must be the same on all servers.
 lockstep_with: "{{ groups['lockstep'] }}"
-# Further options of `lockstep up`, such as {history-age: 90d}.
+# Additional options for `lockstep up`, such as {history-age: 90d}.
 lockstep_settings: {}
-# Seconds that a server waits for the others.
+# The number of seconds that a server waits for the other servers.
 lockstep_timeout: 300

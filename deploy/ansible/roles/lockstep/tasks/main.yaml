@@ -23,48 +23,49 @@
     mode: "644"
   when: "'://' in lockstep_package"
 
-- name: Compare it with the installed version
+- name: Compare the package with the installed version
   ansible.builtin.apt:
     deb: /var/cache/lockstep.deb
   check_mode: true
-  # A dry run has not brought the package.
+  # A dry run does not copy or download the package, so there is nothing to compare.
   when: not ansible_check_mode
   register: lockstep_version
 
-- name: Find out whether a node runs
+- name: Check whether a node is running
   ansible.builtin.systemd:
     name: lockstep
   register: lockstep_service
 
-- name: Count a starting node as running
+- name: Treat a starting node as running
   ansible.builtin.set_fact:
     lockstep_runs: "{{ lockstep_service.status.ActiveState == 'active' or lockstep_service.status.SubState == 'start' }}"
 
-# A node that is catching up is still starting. This waits without a time limit, and restarts nothing.
+# The service remains in the starting state while its node catches up. This task waits without a time limit, and
+# does not restart the node.
 - name: Wait until a starting node has caught up
-  # The systemd module takes a starting service for started, and would not wait.
+  # The systemd module treats a starting service as started, and would not wait.
   ansible.builtin.command: systemctl start lockstep # noqa: command-instead-of-module
   changed_when: false
   when: lockstep_version is changed and lockstep_service.status.SubState == 'start'
 
-- name: Install it where no node runs
+- name: Install the package on servers without a running node
   ansible.builtin.apt:
     deb: /var/cache/lockstep.deb
   when: lockstep_version is changed and not lockstep_runs | bool
 
-# Each item is included for one server, and Ansible runs the includes in turn.
-- name: Upgrade the others, one after the other
+# The loop makes a separate include for each server, and Ansible runs these includes one after the other.
+- name: Upgrade the running servers one at a time
   ansible.builtin.include_tasks: upgrade.yaml
   loop: "{{ [inventory_hostname] }}"
   when: lockstep_version is changed and lockstep_runs | bool
 
-- name: Make the directory of the secret
+- name: Create the directory for the secret
   ansible.builtin.file:
     path: /etc/lockstep
     state: directory
     mode: "755"
 
-- name: Place the secret
+- name: Install the secret
   ansible.builtin.copy:
     content: "{{ lockstep_secret }}\n"
     dest: /etc/lockstep/secret
@@ -73,7 +74,8 @@
   no_log: true
   diff: false
 
-# In the background: founding needs all servers at once, however few forks Ansible has.
+# The command runs in the background, because founding a cluster needs all servers simultaneously, even if Ansible
+# has fewer forks than servers.
 - name: Start lockstep up
   ansible.builtin.command:
     argv: "{{ ['lockstep', 'up'] + lockstep_options.items() | map('join', '=') | map('regex_replace', '^', '--') | list }}"
@@ -90,7 +92,7 @@
   when: not ansible_check_mode
   register: lockstep_job
 
-- name: Wait until the server is a member and its node runs
+- name: Wait until the server is a member and its node is running
   ansible.builtin.async_status:
     jid: "{{ lockstep_job.ansible_job_id }}"
   until: lockstep_up.finished

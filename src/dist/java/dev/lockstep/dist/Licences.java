@@ -22,10 +22,12 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// Writes `LIBRARIES.md` and `NOTICES.txt`: `java Licences.java CHECKOUT DIRECTORY`, on the JDK that is distributed.
+/// Writes `LIBRARIES.md` and `NOTICES.txt`. Run it as `java Licences.java CHECKOUT DIRECTORY`, with the JDK that
+/// is distributed with Lockstep.
 ///
-/// The libraries are those that Maven has listed in `target/dependencies.txt`, those that the poms unpack, and those
-/// that their jars shade. If `libraries.txt` lacks one, or a notice is missing, it names each and ends with status 1.
+/// It covers the libraries that Maven lists in `target/dependencies.txt`, the libraries that the poms unpack, and
+/// the libraries that are shaded inside the jars. If a library is missing from `libraries.txt` or lacks a notice,
+/// the program prints each problem and exits with status 1.
 public final class Licences {
     private static final Pattern RESOLVED =
             Pattern.compile("(?m)^ +([^: ]+:[^:]+):jar:(?:[^:]+:)?([^:]+):(?:compile|runtime):(.+?\\.jar)");
@@ -37,7 +39,7 @@ public final class Licences {
     private static final String APACHE = "Apache-2.0";
     private static final String ABSENT = "absent";
 
-    /// A line of the table.
+    /// One line of the table in `libraries.txt`.
     private record Rule(String pattern, String licence, String notices, String host) {
         static Rule of(String line) {
             String[] cells = (line + "||||").split(" *\\| *", -1);
@@ -49,7 +51,7 @@ public final class Licences {
         }
     }
 
-    /// @param host the artifact that contains it; empty for a jar of its own
+    /// @param host the artifact that contains the library; empty if the library is a separate jar
     private record Library(String name, String version, String host) {
         String artifact() {
             return name.substring(name.indexOf(':') + 1);
@@ -96,7 +98,7 @@ public final class Licences {
         try (Stream<Path> packed = Files.list(checkout.resolve("target/lib"))) {
             packed.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".jar") && !files.contains(name))
-                    .forEach(name -> faults.add("target/lib/" + name + " is no dependency: delete it"));
+                    .forEach(name -> faults.add("target/lib/" + name + " is not a dependency: delete it"));
         }
     }
 
@@ -119,7 +121,7 @@ public final class Licences {
         }
     }
 
-    /// The notices of a jar and its files about dependencies, by name.
+    /// Returns the licence notices and the dependency metadata files in a jar, by file name.
     private static Map<String, String> metadata(Path jar) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
@@ -142,7 +144,9 @@ public final class Licences {
                 found.add(new Library(name, pom.getProperty("version"), host.artifact()));
             }
         }
-        // Libraries that Gradle has built leave no pom.properties. In other jars this file lists plain dependencies.
+        // Libraries that were built with Gradle have no pom.properties, so they are found in
+        // META-INF/DEPENDENCIES. Other jars are skipped, because there the file lists dependencies that are not
+        // shaded.
         if (host.artifact().startsWith("ratis-thirdparty")) {
             DECLARED.matcher(metadata.get("META-INF/DEPENDENCIES"))
                     .results()
@@ -205,7 +209,7 @@ public final class Licences {
                     : checkout.resolve(TABLE).resolveSibling(name);
             addNotice(library, Files.readString(file));
         }
-        // The text of that one is Lockstep's own LICENSE.
+        // The Apache licence needs no separate notice, because its text is in Lockstep's own LICENSE file.
         if (files.isEmpty() && !hasNoticeInJar && !rule.licence().equals(APACHE)) {
             faults.add("%s needs the notice of %s: name it in %s".formatted(library.name(), rule.licence(), TABLE));
         }
@@ -216,7 +220,7 @@ public final class Licences {
     }
 
     private void addNotice(Library library, String text) {
-        // JGit has its licence as a web page.
+        // JGit ships its licence as an HTML page.
         String plain = text.contains("</html>") ? text.replaceAll("(?s)<head>.*</head>|<[^>]*>", "") : text;
         librariesByNotice
                 .computeIfAbsent(plain.replace("\r", "").strip(), _ -> new TreeSet<>())

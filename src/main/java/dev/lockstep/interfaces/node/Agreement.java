@@ -21,10 +21,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// The log, the catalog that it drives, and the members that agree on it.
+/// The consensus subsystem of a node: the Raft log, the catalog that is built from the log, and the members of
+/// the cluster.
 ///
-/// @param questions   to the servers
-/// @param withWitness the same questions to the witness, too
+/// @param questions sends requests to the servers, but not to the witness
+/// @param withWitness sends requests to the servers and to the witness
 record Agreement(
         Consensus consensus,
         CatalogDriver driver,
@@ -34,9 +35,9 @@ record Agreement(
         PeerQuestions questions,
         PeerQuestions withWitness) {
 
-    /// Starts the log, and answers the calls about members.
+    /// Starts the Raft log, and begins to answer the membership calls of other nodes.
     ///
-    /// @param onApplied runs on the applying thread after each log index
+    /// @param onApplied runs on the thread that applies commits, each time the catalog reaches a new log index
     static Agreement start(ThisRun run, Endpoint endpoint, Storage storage, Runnable onApplied)
             throws StartRefused, IOException, InterruptedException {
         Catalog catalog = storage.catalog();

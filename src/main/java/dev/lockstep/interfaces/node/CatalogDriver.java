@@ -17,12 +17,12 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies commits to the catalog and passes the results to the folder.
+/// Applies commits to the catalog, and passes the results to the replica, which updates the folder.
 public final class CatalogDriver implements ReplicatedState {
     private static final Logger log = LoggerFactory.getLogger(CatalogDriver.class);
 
     private final Catalog catalog;
-    /// Commits up to here are applied, and their contents on disk.
+    /// The commits up to this log index are already in the catalog, and their file contents are on disk.
     private final long settledIndex;
     private final LongConsumer passed;
     private final CompletableFuture<FolderReplica> replica = new CompletableFuture<>();
@@ -30,10 +30,10 @@ public final class CatalogDriver implements ReplicatedState {
     private volatile Consumer<Applied> listener = _ -> {};
     private volatile long installedIndex;
 
-    /// @param syncedIndex the last sync point of earlier runs, see
-    /// [dev.lockstep.replication.replica.recovery.PreviousRun]
-    /// @param passed      receives each log index once it is in the catalog, on the applying thread
-    /// @param failed      receives a defect: the node must end
+    /// @param syncedIndex the log index of the last sync point that an earlier run recorded; see
+    ///     [dev.lockstep.replication.replica.recovery.PreviousRun]
+    /// @param passed receives each log index after the catalog has applied it, on the thread that applies commits
+    /// @param failed receives a fatal error, after which the node must exit
     public CatalogDriver(Catalog catalog, long syncedIndex, LongConsumer passed, Consumer<Throwable> failed) {
         this.catalog = catalog;
         this.settledIndex = Math.min(syncedIndex, catalog.appliedIndex());
@@ -41,18 +41,19 @@ public final class CatalogDriver implements ReplicatedState {
         this.failed = failed;
     }
 
-    /// Passes all further commits to the replica, which compares the folder with the whole catalog at its start.
+    /// Passes all later commits to the replica. The replica does not need the earlier commits, because it
+    /// compares the folder with the whole catalog when it starts.
     public void feeds(FolderReplica theReplica) {
         theReplica.advanced(catalog.appliedIndex());
         replica.complete(theReplica);
     }
 
-    /// @param theListener receives each applied commit, on the applying thread; must return at once
+    /// @param theListener receives each applied commit on the thread that applies commits, and must not block
     public void listens(Consumer<Applied> theListener) {
         listener = theListener;
     }
 
-    /// The log index of the last snapshot whose installation has begun in this run; 0 if there is none.
+    /// Returns the log index of the last snapshot that this run has begun to install, or 0 if there is none.
     long installedIndex() {
         return installedIndex;
     }
@@ -73,7 +74,7 @@ public final class CatalogDriver implements ReplicatedState {
         listener.accept(applied);
         FailPoint.CATALOG_APPLIED.pass();
         if (applied.result() == Result.UNREADABLE) {
-            log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("unreadable log entry skipped");
+            log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("skipped an unreadable log entry");
         }
         try {
             replica.join().applied(applied);
@@ -106,7 +107,8 @@ public final class CatalogDriver implements ReplicatedState {
             @Override
             public void writeTo(Path file) throws IOException {
                 pinned.writeTo(file);
-                // The log may be truncated from now on: write to disk all that it would restore.
+                // Once the snapshot exists, the log may be truncated and cannot be replayed after a crash. The
+                // catalog therefore has to be flushed to disk first.
                 catalog.flush();
             }
 

@@ -13,21 +13,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/// Selects changes at or below a path, optionally only those whose paths match a pattern.
+/// Selects the changes at or below a path. If patterns are given, the changed path must also match the patterns.
 public final class ChangeFilter implements BiPredicate<Catalog.View, JournalLine> {
-    /// A moved directory with more entries than this is selected without comparing all of them.
+    /// The maximum number of entries of a moved directory that are compared with the patterns. The move of a
+    /// larger directory is always selected.
     private static final int COMPARED_MAX = 10_000;
 
     private final RelativePath below;
     private final IgnoreRules patterns;
 
-    /// @param patterns as in `.lockstepignore`; empty for all paths
-    /// @throws IllegalArgumentException for an invalid pattern
+    /// @param patterns patterns in the syntax of `.lockstepignore`; an empty list selects all paths
+    /// @throws IllegalArgumentException if a pattern is invalid
     public ChangeFilter(RelativePath below, List<String> patterns) {
         this.below = below;
         this.patterns = IgnoreRules.parse(Bytes.utf8(String.join("\n", patterns)));
         if (!this.patterns.problems().isEmpty()) {
-            throw new IllegalArgumentException("patterns are written as in .lockstepignore; "
+            throw new IllegalArgumentException("patterns must use the syntax of .lockstepignore; "
                     + this.patterns.problems().getFirst());
         }
     }
@@ -45,7 +46,8 @@ public final class ChangeFilter implements BiPredicate<Catalog.View, JournalLine
         return path.startsWith(below) && (!patterns.isAny() || patterns.isIgnored(path, isDirectory));
     }
 
-    /// Entries of a moved directory have no lines of their own in the journal.
+    /// Decides whether a moved directory contains a selected path. The journal records only the move of the
+    /// directory, and has no records for the entries inside it.
     private boolean isAnyWantedIn(Catalog.View view, JournalLine line, RelativePath from) {
         if (!patterns.isAny()) {
             return below.startsWith(line.path()) || below.startsWith(from);

@@ -17,9 +17,10 @@ import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Transfer;
 import java.time.InstantSource;
 
-/// Keeps old and undone contents on enough servers, and within their limits, and carries out erasures.
+/// The background tasks that maintain stored file contents. They keep old versions and the copies of reverted
+/// files on enough servers and within the configured limits, and they carry out erasures.
 record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
-    /// Answers the calls of peers for contents from now on.
+    /// Creates the tasks without starting them, and begins to answer the requests of peers for file contents.
     static ContentUpkeep open(
             ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement, Replication replication) {
         PeerQuestions questions = agreement.questions();

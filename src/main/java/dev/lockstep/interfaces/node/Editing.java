@@ -17,7 +17,7 @@ import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
 import java.util.function.BooleanSupplier;
 
-/// Changes files on request, by proposals that no scan has made.
+/// The services that change files on request. They create proposals directly, without a scan of the folder.
 public record Editing(
         Edits edits,
         Uploads uploads,

@@ -13,7 +13,8 @@ import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 
-/// This node as its peers reach it, and the cluster that it belongs to.
+/// The network identity of this node: the port and address at which peers reach it, and the cluster that it
+/// belongs to.
 record Endpoint(
         Member self,
         Identity identity,
@@ -22,7 +23,8 @@ record Endpoint(
         PeerLines lines,
         FoundingAnswers answers) {
 
-    /// Waits without a time limit for the peers if the cluster has yet to be founded.
+    /// Opens the peer port. If the cluster has not been founded yet, waits indefinitely for the other founding
+    /// nodes.
     static Endpoint open(ThisRun run) throws StartRefused, IOException, InterruptedException {
         NodeConfig config = run.config();
         LocalStore own = run.own();

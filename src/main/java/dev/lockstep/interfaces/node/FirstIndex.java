@@ -26,14 +26,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Converts the folder index of the first builds. It had one record for each entry of the catalog, with its
-/// parent; the current index has one for each file on disk. Both record the revision in the folder, so edits made
-/// since then keep their base revision.
+/// Converts a folder index from the format of the earliest builds to the current format.
+///
+/// The old format has one record for each catalog entry, which names the parent entry. The current format has one
+/// record for each file on disk. Both formats store the revision that is in the folder, so a file that was edited
+/// before the conversion keeps its base revision.
 final class FirstIndex {
     private static final byte BY_ENTRY = 'e';
-    /// Size of a file's identity, which the current index has at this position.
+    /// The size of an encoded file identity. The current format stores values of this size under the keys where
+    /// the old format stores whole records.
     private static final int INODE_BYTES = 4 * Long.BYTES;
-    /// Encoded as an index into this list.
+    /// The old format encodes the kind of a file as an index into this list.
     private static final List<Kind> KINDS = List.of(Kind.SPECIAL, Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK);
     private static final int DIRECTORIES_MAX = 10_000;
 
@@ -41,7 +44,8 @@ final class FirstIndex {
 
     private final IndexStore store;
     private final FolderRoot folder;
-    /// The directories found last. Null for a directory without a record, or with a parent that has none.
+    /// A cache of recently resolved directories. The value is null if the directory or one of its ancestors has
+    /// no record.
     private final Map<EntryId, @Nullable Directory> directories = new HashMap<>();
 
     private FirstIndex(IndexStore store, FolderRoot folder) {
@@ -51,7 +55,9 @@ final class FirstIndex {
 
     private record Directory(RelativePath path, Inode inode) {}
 
-    /// @param isSettled whether the stamp proves that the content is unchanged
+    /// A decoded record of the old format.
+    ///
+    /// @param isSettled whether unchanged stat data proves that the content of the file is unchanged
     private record Held(
             EntryId id,
             EntryId parent,
@@ -71,9 +77,9 @@ final class FirstIndex {
         return isOld[0];
     }
 
-    /// Copies all records.
+    /// Converts all records of the old index and adds them to the new index.
     ///
-    /// @param folder provides the group of each file, which old records lack
+    /// @param folder provides the group of each file, which the old records do not contain
     static void copy(IndexStore from, FolderRoot folder, FolderIndex to) {
         FirstIndex old = new FirstIndex(from, folder);
         from.scan(new byte[] {BY_ENTRY}, (_, value) -> {
@@ -89,6 +95,8 @@ final class FirstIndex {
         });
     }
 
+    /// Converts one record.
+    ///
     /// @return null if a parent directory has no record
     private @Nullable IndexRecord record(Held held) {
         Directory parent = directory(held.parent());
@@ -114,7 +122,8 @@ final class FirstIndex {
         if (directories.containsKey(id)) {
             return directories.get(id);
         }
-        // Ends the recursion for directories that contain each other, which a power loss may have left.
+        // The null entry stops the recursion if directories contain each other, which can happen after a power
+        // loss.
         directories.put(id, null);
         byte[] value = store.get(ByteBuffer.allocate(1 + Long.BYTES)
                 .put(BY_ENTRY)
@@ -131,7 +140,8 @@ final class FirstIndex {
         return directories.get(id);
     }
 
-    /// Old records have the kernel's device number and no group.
+    /// Fills in the device and the group from the file on disk. Old records contain the kernel's device number,
+    /// which the current format does not use, and they contain no group.
     private Stamp completed(Stamp old, RelativePath path) {
         long device = 0;
         int group = 0;
@@ -160,7 +170,7 @@ final class FirstIndex {
                 group);
     }
 
-    // --- bytes ---
+    // --- decoding of the old format ---
 
     private static Held decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);
@@ -170,7 +180,7 @@ final class FirstIndex {
         Content content = content(in);
         Attributes attributes = new Attributes(in.getInt(), in.getLong());
         Revision revision = new Revision(in.getLong(), in.getInt());
-        // Skips the time of the last change and the conflict flag, which the catalog has.
+        // The time of the last change and the conflict flag are skipped, because the catalog stores both.
         in.position(in.position() + Long.BYTES + Integer.BYTES + 1);
         Stamp stamp = new Stamp(
                 KINDS.get(in.get()),
@@ -196,7 +206,7 @@ final class FirstIndex {
             case FILE -> new Content.File(new Digest(bytes), sizeBytes);
             case DIRECTORY -> new Content.Directory();
             case SYMLINK -> new Content.Symlink(bytes);
-            case SPECIAL -> throw new IllegalStateException("folder index: a record of a special file");
+            case SPECIAL -> throw new IllegalStateException("the old folder index has a record for a special file");
         };
     }
 

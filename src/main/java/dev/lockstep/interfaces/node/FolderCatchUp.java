@@ -9,9 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Finds out whether the folder has the files that were committed when the node started, and those of the last snapshot
-/// that it has installed. Entries that the node cannot place do not count. Later commits do not count either, or a busy
-/// folder would never catch up. Thread-safe.
+/// Decides whether the folder has caught up. The folder must contain the files that were committed when the node
+/// started, and the files of the last installed snapshot.
+///
+/// Entries that the node cannot place are not required. Later commits are not required either, because a busy
+/// folder would otherwise never catch up. Thread-safe.
 public final class FolderCatchUp {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -21,15 +23,17 @@ public final class FolderCatchUp {
     private final AtomicLong reachedIndex = new AtomicLong(-1);
     private volatile boolean isScanned;
 
-    /// @param startIndex    the commit index when the node started; empty until the control loop has these commits
-    /// @param snapshotIndex the log index of the last installed snapshot; 0 if there is none
+    /// @param startIndex supplies the commit index at the time the node started; empty until the control loop has
+    ///     received the commits up to that index
+    /// @param snapshotIndex supplies the log index of the last installed snapshot, or 0 if there is none
     public FolderCatchUp(Supplier<OptionalLong> startIndex, LongSupplier snapshotIndex, FolderReplica replica) {
         this.startIndex = startIndex;
         this.snapshotIndex = snapshotIndex;
         this.replica = replica;
     }
 
-    /// Whether the files are placed, and the whole folder was scanned since the start.
+    /// Returns whether the required files are placed and the whole folder has been scanned since the node
+    /// started.
     ///
     /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     public boolean isDone() {
@@ -42,6 +46,8 @@ public final class FolderCatchUp {
         return isScanned;
     }
 
+    /// Returns whether the required files are placed, regardless of the first scan.
+    ///
     /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     boolean hasFiles() {
         OptionalLong start = startIndex.get();
@@ -52,11 +58,13 @@ public final class FolderCatchUp {
         if (reachedIndex.get() < wanted && await(replica.hasPlaced(wanted))) {
             reachedIndex.accumulateAndGet(wanted, Math::max);
         }
-        // Missing files whose deletion is halted wait for an administrator, like entries that cannot be placed.
+        // While deletions are halted, the missing files wait for an administrator. Like entries that cannot be
+        // placed, they do not prevent the node from catching up.
         return reachedIndex.get() >= wanted || await(replica.status()).deletionsHalted() != null;
     }
 
-    /// The timeout completes the future, so the control loop drops the request.
+    /// Waits for an answer from the control loop. A timeout completes the future, which makes the control loop
+    /// drop the request.
     static <T> T await(CompletableFuture<T> request) {
         return request.orTimeout(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks the servers which contents they would lack without a voter, and answers that question. Thread-safe.
+/// Asks each server which file contents would have too few copies if a given voter left the cluster, and answers
+/// the same request from other nodes. Thread-safe.
 public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper)
         implements Departure.Survey {
     public static final String WITHOUT = Transfer.PREFIX + "without";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The answer of a build without this call.
+    /// The error with which an older version answers if it does not support this call.
     private static final String UNKNOWN_CALL = "no such call: " + WITHOUT;
 
     @Override
@@ -47,7 +48,7 @@ public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, His
         }
     }
 
-    /// Answers the call [#WITHOUT].
+    /// Answers a peer's [#WITHOUT] request, which names the voter that wants to leave.
     public Bytes serve(Bytes request) {
         HolderCount count = keeper.holdersWithout(new NodeId(request.toUtf8()));
         return Messages.encode(Wire.Holdings.newBuilder()

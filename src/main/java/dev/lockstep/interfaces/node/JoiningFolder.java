@@ -8,21 +8,24 @@ import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The folder of a node that joins: complete once it has the cluster's files, and its own ones are dealt with.
+/// The folder of a node that is joining the cluster. The folder is complete once it contains the cluster's files
+/// and the node has processed the files that were already in the folder.
 ///
-/// @param precedence   between this node's files and the cluster's
-/// @param caughtUpIndex the commit index when the node started; empty until it has caught up
-/// @param end          records durably that the joining has ended
+/// @param precedence decides whether this node's files or the cluster's files win where they differ
+/// @param caughtUpIndex supplies the commit index at the time the node started; empty until the node has caught
+///     up
+/// @param end records durably that the node has finished joining
 public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end)
         implements Promotion.Newcomer {
 
     @FunctionalInterface
     public interface End {
-        /// @return the precedence from now on
+        /// @return the precedence that applies after the node has joined
         Precedence record() throws IOException;
     }
 
-    /// Entries that cannot be placed, and commits after the catch-up, do not delay the right to vote.
+    /// Returns whether the folder is complete, so that the node may become a voter. The node does not wait for
+    /// entries that cannot be placed, or for commits that were made after it caught up.
     @Override
     public boolean hasPlacedAll() {
         OptionalLong logIndex = caughtUpIndex.get();

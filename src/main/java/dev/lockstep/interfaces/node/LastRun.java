@@ -22,17 +22,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains the record of this run, from which the next start learns whether writes may have been lost. Called by
-/// a worker of the folder, and at the end by the closing thread.
+/// Maintains the run record, from which the next start of the node learns whether writes may have been lost. A
+/// worker thread of the folder calls this class while the node runs, and the closing thread calls it at shutdown.
 public final class LastRun {
-    /// Generous bound for the lag of a file system's clock.
+    /// A generous upper bound on how far the timestamps of a file system can lag behind the system clock.
     private static final long MARGIN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger log = LoggerFactory.getLogger(LastRun.class);
 
     private final NodeHome home;
     private final DurableFiles files;
     private final InstantSource clock;
-    /// The last write of the previous run.
+    /// The time of the last write of the previous run, in nanoseconds since 1970.
     private final long lastNanos;
 
     private Optional<PowerLoss> powerLoss;
@@ -56,7 +56,7 @@ public final class LastRun {
         this.powerLoss = powerLoss;
     }
 
-    /// Reads the record of the previous run and writes the one of this run durably.
+    /// Reads the record of the previous run, and durably writes the record of this run.
     static LastRun follow(NodeHome home, Machine machine, DurableFiles files, InstantSource clock) throws IOException {
         Optional<RunRecord> before = RunRecord.read(home.state());
         RunRecord now = RunRecord.begun(machine, UniqueMounts::of, home, before);
@@ -68,8 +68,8 @@ public final class LastRun {
             loss = Optional.of(PowerLoss.of(now.syncedIndex(), now.syncedMillis(), beforeNanos));
             log.atWarn()
                     .addKeyValue("syncPoint", now.syncedIndex())
-                    .log("the previous run was cut off by a power loss or a disk failure; checking all writes since the"
-                            + " last sync point");
+                    .log("the previous run was interrupted by a power loss or a disk failure; checking all writes since"
+                            + " the last sync point");
         }
         now.write(files, home.state());
         if (loss.isPresent()) {
@@ -80,21 +80,22 @@ public final class LastRun {
         return new LastRun(home, files, clock, now, lastNanos, wasKilled, loss);
     }
 
-    /// The present time. If the clock is behind, a time after the last write of the previous run.
+    /// Returns the current time. If the clock is behind the last write of the previous run, returns a time after
+    /// that write instead.
     private static long latestNanos(InstantSource clock, long lastNanos) {
         long nowNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         return nowNanos > lastNanos ? nowNanos : lastNanos + MARGIN_NANOS;
     }
 
-    /// The latest time of a loss. Later changes are safe: they were made after the boot, or after a run had
-    /// recorded the loss.
+    /// Returns the latest time at which a lost write can have been made. Later changes are safe, because they
+    /// were made after the machine booted or after an earlier run recorded the loss.
     private static long lossNanos(Machine machine, RunRecord before, NodeHome home, long nowNanos, long lastNanos)
             throws IOException {
         boolean hasBooted = System.getProperty(Machine.BOOT_ID) == null
                 && !before.boot().equals(machine.bootId().orElse(""));
         if (hasBooted) {
-            // The kernel derives the boot time from the present clock. If that is behind, the boot seems to be
-            // older than files of the previous run.
+            // The kernel derives the boot time from the current clock. If the clock is behind, the boot appears
+            // to be earlier than the writes of the previous run, and the boot time cannot be used.
             OptionalLong bootNanos = machine.bootNanos();
             return bootNanos.isPresent() && bootNanos.getAsLong() > lastNanos
                     ? bootNanos.getAsLong()
@@ -103,8 +104,8 @@ public final class LastRun {
         return before.isRecovering() ? RunRecord.writtenNanos(home.state()).orElse(nowNanos) : nowNanos;
     }
 
-    /// Called if the state directory was restored from a backup: every write since its last sync point must be
-    /// checked.
+    /// Records that the state directory was restored from a backup. The node must then check every write since
+    /// the last sync point of the backup.
     void markRestored() throws IOException {
         record = record.doubted();
         record.write(files, home.state());
@@ -113,8 +114,9 @@ public final class LastRun {
         powerLoss = Optional.of(PowerLoss.of(record.syncedIndex(), record.syncedMillis(), beforeNanos));
     }
 
-    /// Whether a mere kill would let the log win again, also over deletions of users: the recovery from a loss ends
-    /// with a sync point.
+    /// Returns whether the recovery from lost writes is still incomplete. The recovery ends with the next sync
+    /// point. If the process is killed before then, the next start lets the log override the folder again, which
+    /// can restore files that users have deleted.
     boolean isRecovering(long handledIndex) {
         RunRecord now = record;
         return now.isRecovering() && handledIndex > now.syncedIndex();
@@ -124,7 +126,7 @@ public final class LastRun {
         return powerLoss;
     }
 
-    /// The facts about the previous run that the replica needs.
+    /// Returns the facts about the previous run that the replica needs.
     PreviousRun previousRun() {
         return new PreviousRun(syncedIndex(), wasKilled, durableNanos(), powerLoss);
     }
@@ -133,7 +135,7 @@ public final class LastRun {
         return record.syncedIndex();
     }
 
-    /// @return nanoseconds since 1970; earlier writes are durable
+    /// Returns the time before which all writes are known to be durable, in nanoseconds since 1970.
     long durableNanos() {
         return durableNanos(record);
     }
@@ -142,9 +144,10 @@ public final class LastRun {
         return TimeUnit.MILLISECONDS.toNanos(record.syncedMillis()) - MARGIN_NANOS;
     }
 
-    /// Also drops cached file contents after a loss: the cache may still have bytes that never reached the disk.
+    /// Creates the object that syncs the folder and the state directory to disk. After a loss of writes, also
+    /// drops recently written files from the page cache, which may still hold data that never reached the disk.
     ///
-    /// @param failed called with the reason if the node has to stop
+    /// @param failed receives the cause if the node has to stop
     Durability durability(FolderRoot folder, FolderRoot state, Consumer<Throwable> failed) {
         powerLoss.ifPresent(_ -> {
             Durability.forgetCached(folder, durableNanos());
@@ -158,12 +161,13 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            // The previous sync point stays recorded, so a power loss only causes more comparisons.
+            // The previous sync point remains recorded, so the node only has to check more files after a power
+            // loss.
             log.atWarn().addKeyValue("cause", failure.toString()).log("the sync point could not be recorded");
         }
     }
 
-    /// Makes the next run check every write since the last sync point, because the disks may have lost some.
+    /// Makes the next run check every write since the last sync point, because a disk may have lost writes.
     private synchronized void doubt() {
         record = record.doubted();
         try {
@@ -173,7 +177,8 @@ public final class LastRun {
         }
     }
 
-    /// Makes all writes durable and records a clean end. Call this after the folder's loop has ended.
+    /// Makes all writes durable and records a clean shutdown. Call this after the control loop of the folder has
+    /// stopped.
     synchronized void end(FolderReplica replica) {
         if (!replica.isRecovered()) {
             return;

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts the background loops of a node, and closes them and its other parts, the last one first.
+/// Starts the background loops of a node. At shutdown, closes the loops and all other components in reverse
+/// order.
 final class Lifecycle implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Lifecycle.class);
 
@@ -26,7 +27,7 @@ final class Lifecycle implements AutoCloseable {
         tell.accept(line);
     }
 
-    /// Ends the process.
+    /// Reports a fatal error, which makes the process exit.
     void fail(Throwable cause) {
         failed.accept(cause);
     }
@@ -39,7 +40,7 @@ final class Lifecycle implements AutoCloseable {
         add(Periodic.paced(name, round, failed)).start();
     }
 
-    /// A failure to close the part is logged.
+    /// Registers a component to be closed at shutdown. If closing fails, the failure is only logged.
     <T extends AutoCloseable> T add(T part) {
         toClose.push(() -> {
             try {
@@ -55,9 +56,9 @@ final class Lifecycle implements AutoCloseable {
         toClose.push(task);
     }
 
-    /// Closes on a separate thread. An interrupt closes the files that its thread has open, and the stopping
-    /// thread may be interrupted twice; the clean end would then not be recorded, and the next start would assume
-    /// losses.
+    /// Closes all components on a separate thread. An interrupt closes the file channels that its thread is
+    /// using, and the thread that stops the node may be interrupted twice. On that thread the clean shutdown
+    /// might not be recorded, and the next start would assume that writes were lost.
     @Override
     public void close() {
         Thread closing = Thread.ofPlatform().name("stop").start(this::closeAll);

@@ -18,10 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps a running node a member: announces its address, gets it its vote, and renews its key. For `lockstep up` it
-/// also invites machines that know the secret, and gives out or takes seats.
+/// The background tasks that maintain the membership of a running node. They announce the node's address, promote
+/// the node to voter, and renew its key. For `lockstep up`, they also invite machines that know the shared
+/// secret, and they grant or request the vote when the cluster has too few voters.
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
-    /// @return the joining of this node, which is over at once on a founder
+    /// Starts the tasks.
+    ///
+    /// @return the promotion of this node to a full member; a founding node is a full member from the start
     Promotion begin(Replication replication, HolderSurvey holders) throws IOException {
         NodeConfig config = run.config();
         Lifecycle life = run.life();
@@ -29,7 +32,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         Member self = endpoint.self();
         if (config.hasKeys()) {
             config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
-            // Readers learn the addresses of each other from the voters.
+            // A reader announces its address only to the voters, from which the other readers learn it.
             PeerQuestions questions = agreement.questions();
             Supplier<List<NodeId>> told =
                     terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
@@ -56,7 +59,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         return promotion;
     }
 
-    /// Members that a joining node can call.
+    /// Returns the members that a joining node can call.
     private List<Target> known() {
         return run.config().hasKeys()
                 ? endpoint.identity().members().stream().map(Target::of).toList()
@@ -66,7 +69,10 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
                         .toList();
     }
 
-    /// @return the loop that waits for a seat; it ends at once on a node that takes none
+    /// Begins to answer the calls that `lockstep up` needs.
+    ///
+    /// @return the loop that asks the leader to make this node a voter when a vote is vacant; the loop ends
+    ///     immediately on a node that does not apply for a vote
     private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
         NodeConfig config = run.config();
         PeerPort port = endpoint.port();

@@ -49,7 +49,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A running node: starts its subsystems, each from those before it, and stops them. Thread-safe.
+/// A running node. It starts its subsystems in dependency order, and stops them when it is closed. Thread-safe.
 public final class Node implements AutoCloseable {
 
     private final long startedMillis = System.currentTimeMillis();
@@ -72,15 +72,15 @@ public final class Node implements AutoCloseable {
     private final Readiness readiness = new Readiness(System::nanoTime);
     private final FolderCatchUp catchUp;
     private final CatchUpProgress progress = new CatchUpProgress(System::nanoTime);
-    /// See [LeaseRight#lack].
+    /// A warning if this process cannot take the kernel's file leases; see [LeaseRight#lack].
     private final Optional<String> noLeases;
 
-    /// Starts a node and returns when it takes part in the cluster. Waits without a time limit for its peers to
-    /// found one.
+    /// Starts a node, and returns when the node takes part in the cluster. If the cluster has not been founded
+    /// yet, waits indefinitely for the other founding nodes.
     ///
-    /// @param tell   prints a line on the terminal
-    /// @param failed called with the cause when the process must end
-    /// @throws StartRefused with the cause and the remedy in one line
+    /// @param tell prints a line on the terminal
+    /// @param failed receives the cause of a fatal error, after which the process must exit
+    /// @throws StartRefused if the node cannot start; the message gives the cause and the remedy in one line
     public static Node start(NodeConfig config, Consumer<String> tell, Consumer<Throwable> failed)
             throws StartRefused, IOException, InterruptedException {
         Lifecycle life = new Lifecycle(tell, failed);
@@ -129,12 +129,13 @@ public final class Node implements AutoCloseable {
         this.promotion = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
     }
 
-    /// Ends the node because of a failure in a part beside it, such as the API.
+    /// Stops the node because of a fatal error in a component outside of it, such as the API server.
     public void fail(Throwable cause) {
         run.life().fail(cause);
     }
 
-    /// Whether a node has failed because its cluster removed it. Its disk is well, so it can be closed in order.
+    /// Returns whether a node failed because it was removed from its cluster. In that case its disk is healthy,
+    /// so the node can shut down cleanly.
     public static boolean isRemoval(Throwable cause) {
         return cause instanceof RemovedFromCluster;
     }
@@ -147,7 +148,7 @@ public final class Node implements AutoCloseable {
         return agreement.members();
     }
 
-    /// Whether this node is a voter.
+    /// Returns whether this node is a voter.
     public boolean isVoter() {
         return members().list().stream().anyMatch(member -> member.node().equals(config.node()));
     }
@@ -182,7 +183,7 @@ public final class Node implements AutoCloseable {
         return agreement.questions();
     }
 
-    /// Answers the calls of other members whose method begins with `prefix`.
+    /// Registers a service for the calls from other members whose method name begins with `prefix`.
     public void serve(String prefix, PeerCalls.Service service) {
         endpoint.port().serve(prefix, service);
     }
@@ -194,7 +195,7 @@ public final class Node implements AutoCloseable {
         return storage.catalog().walk(reader);
     }
 
-    /// @param listener receives each commit on the applying thread; must not block
+    /// @param listener receives each commit on the thread that applies commits, and must not block
     public void listens(Consumer<Applied> listener) {
         agreement.driver().listens(listener);
     }
@@ -208,31 +209,33 @@ public final class Node implements AutoCloseable {
         replica.repairs().resumeDeletions();
     }
 
-    /// Gives all nodes the files of this folder, which is older than its index.
+    /// Rolls all nodes back to the files in this node's folder, after the folder was restored to an older state.
     public void rollBack() throws IOException {
         if (!status().olderFolder()) {
             throw new IOException("the folder of " + id()
-                    + " is not older than the cluster; to go back in time, use lockstep rewind");
+                    + " is not older than the cluster; to restore an earlier state, use lockstep rewind");
         }
         replica.repairs().rollBack();
     }
 
-    /// Places the files again whose deletion was halted, and brings an older folder up to date.
+    /// Restores the missing files whose deletion was halted. If the folder was restored to an older state, brings
+    /// the folder up to date.
     public void restoreMissing() throws IOException {
         NodeStatus status = status();
         if (status.missing() == 0 && !status.olderFolder()) {
             throw new IOException(
-                    id() + " has halted no deletions of missing files; lockstep status says what it needs");
+                    id() + " has not halted any deletions of missing files; run lockstep status for details");
         }
         replica.repairs().restoreMissing();
     }
 
-    /// Takes the disk that is now mounted at a directory, or the bare directory, in place of the one before.
+    /// Accepts the disk that is currently mounted at a directory as the replacement for the previous disk. If no
+    /// disk is mounted, accepts the plain directory.
     public void acceptDisk(RelativePath directory) {
         replica.repairs().acceptDisk(directory);
     }
 
-    /// See [Readiness] and [FolderCatchUp].
+    /// Returns whether a load balancer should send requests to this server. See [Readiness] and [FolderCatchUp].
     ///
     /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     public boolean isReady() {
@@ -249,12 +252,12 @@ public final class Node implements AutoCloseable {
         return consensus.status().hasQuorum();
     }
 
-    /// Whether this node votes without having the folder.
+    /// Returns whether this node is a witness, which votes but has no copy of the folder.
     public boolean isWitness() {
         return run.terms().isWitness();
     }
 
-    /// Why no file can be changed through this node; empty if it can.
+    /// Returns the reason why files cannot be changed through this node, or empty if changes are allowed.
     public Optional<String> refusal() {
         return run.terms().refusal(config.node());
     }
@@ -267,7 +270,7 @@ public final class Node implements AutoCloseable {
         return StateUse.of(config.state(), config.folder());
     }
 
-    /// The address at which peers reach this node.
+    /// Returns the address at which peers reach this node.
     public Address address() {
         return config.address();
     }
@@ -284,12 +287,14 @@ public final class Node implements AutoCloseable {
         return ignoreCheck;
     }
 
-    /// See [dev.lockstep.replication.replica.core.LongestTask].
+    /// Returns the duration of the control loop's longest task; see
+    /// [dev.lockstep.replication.replica.core.LongestTask].
     public Duration longestTask() {
         return replica.times().longestTask().get();
     }
 
-    /// How often contents had to travel in calls because a stream could not be opened or broke.
+    /// Returns how often file contents were transferred by individual calls because a stream could not be opened
+    /// or failed.
     public long streamFallbacks() {
         return replication.transfer().streamFallbacks();
     }
@@ -385,9 +390,9 @@ public final class Node implements AutoCloseable {
         long of(FileStore disk) throws IOException;
     }
 
-    private long diskBytes(Measure room) {
+    private long diskBytes(Measure measure) {
         try {
-            return room.of(Files.getFileStore(config.folder()));
+            return measure.of(Files.getFileStore(config.folder()));
         } catch (IOException unknown) {
             return -1;
         }

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Joins the lines of a node with its settings, its transfers and its status. Thread-safe.
+/// Connects the network links of a node to its rate limits, its file transfers and its status. Thread-safe.
 public final class NodeLines {
     private static final Duration LOST_LATELY = Duration.ofSeconds(45);
 
@@ -31,7 +31,8 @@ public final class NodeLines {
         this.limits = limits;
     }
 
-    /// Tests make all peers far by the property.
+    /// Creates the links to the peers. Tests set the system property `lockstep.nearNanos` so that all peers are
+    /// treated as remote (high-latency).
     static PeerLines real() {
         long nearNanos = Long.getLong("lockstep.nearNanos", PeerLines.NEAR.toNanos());
         return new PeerLines(System::nanoTime, Duration.ofNanos(nearNanos));
@@ -44,7 +45,8 @@ public final class NodeLines {
         return survey.round();
     }
 
-    /// Answers a call for contents.
+    /// Answers a peer's request for file contents. The send rate limit applies only to remote (high-latency)
+    /// peers.
     Bytes serveContent(Caller caller, String method, Bytes request) throws IOException {
         boolean isLimited = lines.sending().isSet()
                 && members.all().stream()
@@ -57,17 +59,17 @@ public final class NodeLines {
         return survey;
     }
 
-    /// See [Transfer#fetchedBytes].
+    /// Returns the number of bytes that were fetched from peers; see [Transfer#fetchedBytes].
     public long fetchedBytes() {
         return transfer.fetchedBytes();
     }
 
-    /// Whether a call with files has ended in silence lately.
+    /// Returns whether a call that carried file contents has recently timed out because the peer did not respond.
     public boolean isCallingInVain() {
         return lines.wasCallLostWithin(LOST_LATELY);
     }
 
-    /// Whether bytes of any answer of the peer have arrived within this time.
+    /// Returns whether any bytes of a response have arrived from the peer within the given time.
     public boolean hasAnswered(NodeId peer, Duration time) {
         return lines.to(peer).hasAnsweredWithin(time);
     }

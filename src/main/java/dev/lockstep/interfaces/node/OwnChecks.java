@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [SelfCheck] of a node on its own thread.
+/// Runs the periodic [SelfCheck] of a node on a separate thread.
 final class OwnChecks implements AutoCloseable {
     private static final String FILE = "check";
     private static final int BUFFER_BYTES = 1 << 16;
-    /// Fewer changes under way are everyday life.
+    /// The node is treated as busy if more than this number of changes are in progress. Fewer changes are normal
+    /// load.
     private static final int BUSY_MIN = 100;
     private static final long ASK_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
@@ -55,7 +56,7 @@ final class OwnChecks implements AutoCloseable {
     private boolean wasBusy;
     private long askedNanos = System.nanoTime() - ASK_EVERY_NANOS;
 
-    /// @param isReceiving whether large contents are on their way to this node
+    /// @param isReceiving reports whether this node is currently receiving large files
     OwnChecks(ThisRun run, FolderStores stores, FolderReplica replica, FolderAudit audit, BooleanSupplier isReceiving) {
         this.state = run.config().state();
         this.replica = replica;
@@ -88,12 +89,12 @@ final class OwnChecks implements AutoCloseable {
         try {
             return check.step();
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the check of this node goes on later");
+            log.atWarn().addKeyValue("cause", failure.toString()).log("the self-check failed and will continue later");
             return AFTER_FAILURE;
         }
     }
 
-    /// Ends early when the node stops.
+    /// Sleeps for the given time, or until the node stops.
     private void rest(Duration time) {
         try {
             if (!isClosed) {
@@ -115,7 +116,8 @@ final class OwnChecks implements AutoCloseable {
         return wasBusy;
     }
 
-    /// Entries that wait, or cannot be placed, are in the status with their reason.
+    /// Returns the unexplained differences between the folder and the catalog. Entries that are pending or cannot
+    /// be replicated are left out, because the status already lists them with a reason.
     private List<String> differences() {
         ReplicaStatus now = replica.status().join();
         List<String> explained = Stream.concat(
@@ -130,7 +132,7 @@ final class OwnChecks implements AutoCloseable {
                 .toList();
     }
 
-    /// The contents of the history.
+    /// Lets the self-check list and verify the old file versions in the history.
     private final class Old implements OldContentCheck {
         private final ContentStore contents;
 
@@ -182,7 +184,9 @@ final class OwnChecks implements AutoCloseable {
         } catch (DamagedFile damaged) {
             return "";
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the check of this node begins anew");
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the saved progress of the self-check could not be read; the self-check starts again");
             return "";
         }
     }
@@ -191,8 +195,10 @@ final class OwnChecks implements AutoCloseable {
         try {
             CheckedFile.write(files, state, FILE, progress);
         } catch (IOException failure) {
-            // The next run only repeats a part.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the progress of the check could not be saved");
+            // Without the saved progress, the next run only repeats a part of the self-check.
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the progress of the self-check could not be saved");
         }
     }
 

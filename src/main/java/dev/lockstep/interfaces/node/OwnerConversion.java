@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Gives the entries from before the agreement on numbers the owners and bits that they have on this node. Any thread.
+/// Converts the entries that were committed before the cluster switched to numeric owners. Each entry gets the
+/// user id, the group id and the setgid and sticky bits that its file has on this node. Thread-safe.
 public final class OwnerConversion {
     private static final int PAGE = 256;
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
@@ -31,8 +32,9 @@ public final class OwnerConversion {
     private final FolderReplica replica;
     private final Owners owners;
 
-    /// @param converted entries that were changed
-    /// @param left      entries that stay as they are: this node lacks their owner, or they are being changed
+    /// @param converted the number of entries that were changed
+    /// @param left the number of entries that were not converted, because their owner is not set on this node or
+    ///     because they are being changed
     public record Counts(long converted, long left) {}
 
     OwnerConversion(Catalog catalog, FolderIndex index, FolderReplica replica) {
@@ -42,9 +44,9 @@ public final class OwnerConversion {
         this.owners = new Owners(System::nanoTime, catalog::hasOwnerNumbers);
     }
 
-    /// Call this once the cluster has agreed.
+    /// Converts all entries. Call this after the cluster has switched to numeric owners.
     ///
-    /// @throws IOException if the cluster does not decide in time; it is safe to retry
+    /// @throws IOException if the cluster does not commit the changes in time; it is safe to retry
     public Counts run() throws IOException, InterruptedException {
         Deque<EntryId> directories = new ArrayDeque<>(List.of(EntryId.ROOT));
         long converted = 0;
@@ -70,7 +72,7 @@ public final class OwnerConversion {
         return new Counts(converted, left);
     }
 
-    /// @return whether the change was accepted; empty if the entry needs none
+    /// @return a future that reports whether the entry was converted; empty if the entry needs no conversion
     private Optional<CompletableFuture<Boolean>> convert(Entry entry) {
         IndexRecord record = index.main(entry.id());
         RelativePath path = record == null ? null : index.path(record);
@@ -93,7 +95,9 @@ public final class OwnerConversion {
         try {
             Futures.await(CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)), PAGE_TIMEOUT);
         } catch (IOException undecided) {
-            throw new IOException("not all entries are converted: the cluster did not decide; repeat it", undecided);
+            throw new IOException(
+                    "not all entries were converted: the cluster did not commit the changes in time; try again",
+                    undecided);
         }
         return results.stream().filter(CompletableFuture::join).count();
     }

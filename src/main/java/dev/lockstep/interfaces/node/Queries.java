@@ -10,7 +10,7 @@ import dev.lockstep.history.query.KeptContents;
 import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.history.query.ReadPoint;
 
-/// Reads the catalog and the contents for people and programs.
+/// The read-only services that answer queries about the catalog and the file contents.
 
 public record Queries(
         FolderHistory history, Archives archives, Changes changes, LogProgress progress, DiskUsage usage) {

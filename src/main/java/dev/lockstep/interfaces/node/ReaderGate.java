@@ -11,9 +11,11 @@ import dev.lockstep.cluster.members.JoinTerms;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// Lets a node that may change no file propose only the history lines of the versions that it has undone.
+/// Filters the proposals of a node that is not allowed to change files. A reader may only propose history records
+/// for the local changes that it has reverted, and a witness may propose nothing.
 record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
-    /// Like [Consensus#propose].
+    /// Forwards a command to [Consensus#propose], or returns a failed future if this node may not propose the
+    /// command.
     CompletableFuture<Long> propose(Bytes command) {
         return terms.refusal(node)
                 .filter(_ -> terms.isWitness() || !changesNoEntry(command))
@@ -21,7 +23,9 @@ record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
                 .orElseGet(() -> consensus.propose(command));
     }
 
-    /// A line becomes [Change#nothing] if an older member has appeared since it was queued.
+    /// Returns whether a command only adds history records for reverted changes. [Change#nothing] is also
+    /// allowed, because it replaces such a record if a member with an older version has appeared since the record
+    /// was queued.
     static boolean changesNoEntry(Bytes command) {
         return CommandCodec.decode(command).orElse(null) instanceof Command.Propose(Proposal proposal)
                 && proposal.changes().stream()

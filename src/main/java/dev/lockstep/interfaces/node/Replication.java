@@ -26,9 +26,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/// The folder's control loop, with the watch that wakes it and the transfer of its contents.
+/// The replication subsystem of a node: the control loop of the folder, the watch that wakes the loop, and the
+/// transfer of file contents.
 ///
-/// @param start the number of this start of the node
+/// @param start the sequence number of this start of the node
 record Replication(
         FolderReplica replica,
         FolderWatch watch,
@@ -38,7 +39,8 @@ record Replication(
         CatchUp catchUp,
         long start) {
 
-    /// Serves contents to peers at once; the folder is left alone until [#begin].
+    /// Creates the subsystem, which immediately serves file contents to peers. The folder is not scanned or
+    /// changed until [#begin] is called.
     static Replication open(ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement)
             throws StartRefused, IOException {
         Lifecycle life = run.life();
@@ -78,7 +80,8 @@ record Replication(
                 transfer,
                 log,
                 members.formats()::encode);
-        // The replica and the watch call each other, but only after both have begun.
+        // The replica and the watch refer to each other. A future breaks the cycle, which is safe because neither
+        // calls the other before both have started.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
         FolderWatch watch = life.add(FolderWatch.open(
@@ -122,7 +125,7 @@ record Replication(
         return life.add(replica);
     }
 
-    /// Starts to watch the folder and to take commits.
+    /// Starts to watch the folder and to process commits.
     void begin(ThisRun run, Storage storage, CatalogDriver driver) throws InterruptedException {
         watch.start();
         replica.prefer(run.terms().precedence());

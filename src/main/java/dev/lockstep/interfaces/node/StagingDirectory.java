@@ -16,15 +16,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The directory that contains a node's staged and historic files. They are renamed into and out of the folder, so
-/// it is the state directory if that works, else the directory [FolderRoot#HIDDEN] in the folder.
+/// The directory that contains a node's staged files and old versions. These files are renamed into and out of
+/// the folder. The state directory is used if such renames are possible. Otherwise the directory
+/// [FolderRoot#HIDDEN] inside the folder is used.
 ///
 /// @param root the state directory or the folder
 record StagingDirectory(FolderRoot root, RelativePath directory) {
-    /// Chooses the directory. One that is in use stays the same, unless no file can be renamed from there: then its
-    /// files can be moved by [#takeFrom].
+    /// Chooses the directory. A directory that is already in use is kept, unless files cannot be renamed from it
+    /// into the folder. In that case [#takeFrom] moves its files to the new directory.
     ///
-    /// @throws StartRefused if the files have to be moved from another disk, which may take long
+    /// @throws StartRefused if the files would have to be moved from another disk, which may take a long time
     static StagingDirectory of(NodeConfig config, FolderRoot folder, FolderRoot home) throws IOException, StartRefused {
         StagingDirectory inFolder = new StagingDirectory(folder, FolderRoot.HIDDEN);
         Stamp hidden = folder.stat(FolderRoot.HIDDEN);
@@ -34,8 +35,8 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         boolean isUsed = home.stat(ContentStore.STAGED) != null;
         RenameSupport support = RenameSupport.of(home, isUsed ? ContentStore.STAGED : RelativePath.ROOT, folder);
         if (isUsed && support == RenameSupport.OTHER_DEVICE) {
-            throw new StartRefused("the folder " + config.folder() + " was moved to another file system than its state "
-                    + config.state() + ": move what belongs beside the files: "
+            throw new StartRefused("the folder " + config.folder() + " was moved to another file system than its"
+                    + " state directory " + config.state() + "; move the staged files and the history with: "
                     + FolderMarker.moveIn(config.folder(), config.state()));
         }
         return support.isPossible() ? new StagingDirectory(home, RelativePath.ROOT) : inFolder;
@@ -53,7 +54,7 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         return List.of(directory, staged(), historic());
     }
 
-    /// Moves the files here that an earlier start has put into the state directory.
+    /// Moves the files that an earlier run stored in the state directory to this directory.
     void takeFrom(FolderRoot home) throws IOException {
         if (!root.equals(home)) {
             MovedContents.move(home, ContentStore.STAGED, root, staged());
@@ -61,11 +62,11 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         }
     }
 
-    /// Says so if the file system of the folder lacks the renames that other programs do not notice.
+    /// Prints a warning if the file system of the folder cannot exchange two files atomically.
     void tellWeakness(FolderRoot folder, Consumer<String> tell) throws IOException {
         if (RenameSupport.of(root, staged(), folder) == RenameSupport.PLAIN) {
-            tell.accept("the file system of " + folder.location() + " cannot exchange two names: a file that another"
-                    + " node has changed is missing for a moment while it is replaced");
+            tell.accept("the file system of " + folder.location() + " cannot exchange two files atomically: a file"
+                    + " that another node has changed is briefly missing while it is replaced");
         }
     }
 

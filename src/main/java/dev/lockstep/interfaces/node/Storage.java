@@ -18,10 +18,10 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/// Everything that a node keeps on disk, except its log.
+/// Everything that a node stores on disk, except for its Raft log.
 record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory staging, MarkerKeeper keeper) {
 
-    /// Opens it, and removes files that the last run left incomplete.
+    /// Opens the stores, and removes the files that the previous run left incomplete.
     static Storage open(ThisRun run, Identity identity) throws StartRefused, IOException {
         NodeConfig config = run.config();
         StateDirectory directory = run.directory();
@@ -65,11 +65,12 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
         return stores.contents();
     }
 
-    /// The marker was read by path; the directory opened since then may be another one.
+    /// Checks the marker again in the opened folder. The earlier check read the marker by its path, and the path
+    /// may lead to a different directory by now.
     private static void requireMarker(NativeFolderRoot folder, NodeConfig config) throws IOException, StartRefused {
         if (!folder.isMarked()) {
             throw StartRefused.forNow("the folder " + config.folder()
-                    + " has lost its marker during the start: was its file system unmounted?");
+                    + " lost its marker while the node was starting; check that its file system is mounted");
         }
     }
 }

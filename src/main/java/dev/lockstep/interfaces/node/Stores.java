@@ -16,12 +16,13 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Opens a node's catalog and folder index. Both can be rebuilt: the catalog from the last snapshot and the log,
-/// the index from the folder and the catalog. A damaged store is moved aside and never used.
+/// Opens a node's catalog and folder index. A damaged store is moved aside and never used again. The catalog is
+/// then rebuilt from the last snapshot and the log, and the folder index is rebuilt from the folder and the
+/// catalog.
 record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<String> tell) {
     private static final String ASIDE = ".damaged";
 
-    /// @throws IOException if not even a new catalog can be opened
+    /// @throws IOException if opening fails even with a new, empty catalog
     Catalog catalog() throws IOException {
         Path path = directory.part("catalog");
         try {
@@ -29,23 +30,23 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         } catch (DamagedCatalog damaged) {
             putAside(path, aside(path));
             tell.accept("the catalog is damaged (" + damaged.getMessage()
-                    + "): it is made anew from the log; the old one" + " is " + aside(path));
+                    + "): it will be rebuilt from the log; the damaged catalog was moved to " + aside(path));
             return new Catalog(RocksStore.open(path));
         }
     }
 
-    /// After a rebuild, files that were changed while the node was down become conflict copies, and deleted ones
-    /// return.
+    /// Opens the folder index, and converts or rebuilds it if necessary. After a rebuild, files that were changed
+    /// while the node was down become conflict copies, and files that were deleted in that time are restored.
     RocksIndexStore index(FolderRoot folder) throws IOException {
         Path path = directory.part("index");
         Path first = directory.part("index.first");
         if (Files.exists(first)) {
-            // The process ended while the old records were being copied: start again.
+            // The process exited while it was converting the old index, so the conversion starts again.
             remove(path);
             Files.move(first, path, StandardCopyOption.ATOMIC_MOVE);
         }
         if (StateDirectory.hasRun(directory.path()) && isEmpty(path)) {
-            tell.accept("the folder index is missing: it is made anew from the folder");
+            tell.accept("the folder index is missing: it will be rebuilt from the folder");
         }
         RocksIndexStore opened;
         try {
@@ -53,7 +54,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         } catch (DamagedIndex damaged) {
             putAside(path, aside(path));
             tell.accept("the folder index is damaged (" + damaged.getMessage()
-                    + "): it is made anew from the folder; the" + " old one is " + aside(path));
+                    + "): it will be rebuilt from the folder; the damaged index was moved to " + aside(path));
             return RocksIndexStore.open(path);
         }
         if (!FirstIndex.isIn(opened)) {
@@ -71,7 +72,8 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
             FirstIndex.copy(old, folder, index);
         }
         store.flush();
-        // Otherwise the next start would copy the records of a partly deleted index.
+        // The old index is renamed before it is deleted. Otherwise a crash could leave a partly deleted index,
+        // which the next start would convert.
         remove(aside(path));
         Files.move(first, aside(path), StandardCopyOption.ATOMIC_MOVE);
         remove(aside(path));

@@ -15,9 +15,9 @@ import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.time.InstantSource;
 
-/// The facts with which all subsystems of a node start.
+/// The settings and resources that all subsystems of a node share during one run.
 ///
-/// @param directory the state directory, locked
+/// @param directory the state directory, which this process has locked
 record ThisRun(
         NodeConfig config,
         StateDirectory directory,
@@ -27,7 +27,7 @@ record ThisRun(
         RunningTime runningTime,
         Lifecycle life) {
 
-    /// Checks the settings, the directories and the ports.
+    /// Checks the settings, the directories and the ports, and opens the state directory.
     static ThisRun begin(NodeConfig config, Lifecycle life) throws StartRefused, IOException, InterruptedException {
         Machine machine = Machine.real();
         config.check(machine);

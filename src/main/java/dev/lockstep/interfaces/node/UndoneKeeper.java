@@ -22,16 +22,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains the copies of undone files in the background: counts them, prunes them if a setting says so, fetches the
-/// bases that they lack, and logs summaries. One thread runs the rounds.
+/// Maintains the copies of reverted (undone) files in the background. It counts the copies, prunes them if
+/// `undone-age` is set, fetches missing base revisions, and logs summaries. A single thread runs the rounds.
 final class UndoneKeeper {
-    /// Above these bounds the node warns. It removes nothing because of them.
+    /// The node logs an error if the copies exceed this size or the file count below. It does not delete copies
+    /// to stay within these limits.
     static final long BYTES_MAX = 1L << 30;
 
     static final long FILES_MAX = 100_000;
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    /// The pause is at least so many times as long as the round before it.
+    /// The pause after a round is at least this many times as long as the round took.
     private static final int PAUSE_FACTOR = 200;
 
     private static final Duration SUMMARY_EVERY = Duration.ofMinutes(10);
@@ -45,9 +46,11 @@ final class UndoneKeeper {
     private final Fetcher bases;
     private final LongSupplier clock;
 
-    /// Each base is fetched once in a run. The history may prune it later like any other old version.
+    /// The base revisions that were already fetched. Each base is fetched only once per run, because the history
+    /// may prune it later like any other old version.
     private final Set<Content.File> asked = new HashSet<>();
-    /// In the last round. A base also lacks for a moment while its file is placed again.
+    /// The base revisions that were missing in the previous round. A base is fetched only if it is missing in two
+    /// consecutive rounds, because it is also briefly missing while its file is being placed again.
     private Set<Content.File> lacking = Set.of();
 
     private long loggedChanges;
@@ -55,16 +58,17 @@ final class UndoneKeeper {
     private boolean wasLarge;
     private boolean hasFailed;
 
-    /// Copies a content from the servers into this node's history.
+    /// Copies the content of a file from the servers into this node's history.
     @FunctionalInterface
     interface Fetcher {
-        /// @return false if a later attempt may succeed
+        /// @return false if the content was not fetched and a later attempt may succeed
         boolean fetch(Content.File content) throws IOException;
     }
 
-    /// @param ageMax of the copies; zero keeps them for ever
-    /// @param age    how long ago a time of the file system was, in nanoseconds since 1970
-    /// @param clock  monotonic, nanoseconds
+    /// @param ageMax supplies the maximum age of a copy; zero keeps the copies indefinitely
+    /// @param age returns the time that has passed since a file timestamp, which is given in nanoseconds since
+    ///     1970
+    /// @param clock a monotonic clock, in nanoseconds
     UndoneKeeper(
             UndoneFiles undone,
             Path directory,
@@ -90,7 +94,7 @@ final class UndoneKeeper {
                 undone, config.undone(), () -> config.tuned().undoneAge(), time::since, bases, System::nanoTime);
     }
 
-    /// Any thread.
+    /// Returns the current statistics about reverted changes. Thread-safe.
     UndoneStatus status() {
         UndoneUse.UndoneChanges changes = undone.use().changes();
         UndoneUse.Size size = undone.use().size();
@@ -117,7 +121,9 @@ final class UndoneKeeper {
             hasFailed = false;
         } catch (IOException failure) {
             if (!hasFailed) {
-                log.atWarn().addKeyValue("cause", failure.toString()).log("checking the copies of undone files failed");
+                log.atWarn()
+                        .addKeyValue("cause", failure.toString())
+                        .log("checking the copies of reverted files failed");
             }
             hasFailed = true;
         }
@@ -131,7 +137,7 @@ final class UndoneKeeper {
                 .measure(writtenNanos ->
                         !limit.isZero() && age.apply(writtenNanos).compareTo(limit) > 0);
         if (removed > 0) {
-            log.atDebug().addKeyValue("files", removed).log("copies of undone files pruned");
+            log.atDebug().addKeyValue("files", removed).log("pruned old copies of reverted files");
         }
     }
 
@@ -153,7 +159,7 @@ final class UndoneKeeper {
                     .addKeyValue("changes", now.changes() - loggedChanges)
                     .addKeyValue("lastWritten", Objects.requireNonNullElse(now.lastWritten(), ""))
                     .addKeyValue("copies", directory)
-                    .log("changes in this folder were undone");
+                    .log("local changes in this folder were reverted");
             loggedChanges = now.changes();
             summaryAtNanos = clock.getAsLong() + SUMMARY_EVERY.toNanos();
         }
@@ -162,7 +168,7 @@ final class UndoneKeeper {
                     .addKeyValue("files", now.files())
                     .addKeyValue("bytes", now.bytes())
                     .addKeyValue("copies", directory)
-                    .log("copies of undone files take much room; delete them, or set undone-age");
+                    .log("the copies of reverted files use a lot of disk space; delete them, or set undone-age");
         }
         wasLarge = now.isLarge();
     }

@@ -20,7 +20,8 @@ import dev.lockstep.replication.replica.FolderReplica;
 import java.io.IOException;
 import java.time.InstantSource;
 
-/// Waits for the folders of all nodes and compares them: on request, and by itself in the background.
+/// Waits until the folders of all nodes are up to date, and compares them. The checks run on request and
+/// periodically in the background.
 public final class Verification {
     private static final String PREFIX = "verify.";
 

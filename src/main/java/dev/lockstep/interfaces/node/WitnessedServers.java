@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The servers, as a witness asks them.
+/// Lets a witness query the servers about the file contents that they hold.
 ///
-/// @param questions reach the servers only
+/// @param questions sends requests to the servers only, not to the witness
 record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog)
         implements WitnessStore.Servers {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -47,7 +47,8 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
         return havePlaced(0);
     }
 
-    /// False with a single server: then the witness has the second copy.
+    /// Returns whether all servers have placed the commits up to a log index. Always returns false if there is
+    /// only one server, because the witness then holds the second copy of each file.
     private boolean havePlaced(long logIndex) throws InterruptedException {
         Map<NodeId, Bytes> answers = questions.answers(
                 Barrier.PLACED, Bytes.utf8(logIndex + " " + PATIENCE.toMillis()), PATIENCE.plusSeconds(1));

@@ -1,5 +1,5 @@
-/// One node: its configuration, the wiring of the packages below it, start, stop and status. In: a
-/// [dev.lockstep.interfaces.node.config.NodeConfig]. Out: a running node.
+/// Assembles one node from the packages below it, and starts and stops the node. In: a
+/// [dev.lockstep.interfaces.node.config.NodeConfig]. Out: a running node, which also reports its status.
 ///
 /// May use `catalog`, `catalog.records`, `catalog.rocksdb`, `catalog.store`, `consensus`, `consensus.ratis`,
 /// `consensus.transport`, `content`, `content.space`, `edit`, `erase`, `folder`, `folder.metadata`, `ignore`,

@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
-/// The uses on this machine, in a file of one process. It is not synced, because no mount outlasts a reboot.
-/// Thread-safe.
+/// Stores the list of volume mounts (uses) on this machine in a local file, which only one process accesses. The
+/// file is not synced to disk, because no mount survives a reboot. Thread-safe.
 final class HeldFile {
     private final Path directory;
     private final Path file;
@@ -32,7 +32,7 @@ final class HeldFile {
         return held;
     }
 
-    /// @return false if the volume has a use of this id
+    /// @return false if the volume already has a use with this id
     synchronized boolean add(Held one) throws IOException {
         List<Held> next = new ArrayList<>(read());
         boolean isNew = next.stream().noneMatch(other -> is(other, one.name(), one.id()));
@@ -65,7 +65,8 @@ final class HeldFile {
             }
             return List.copyOf(loaded);
         } catch (JacksonException | IllegalArgumentException wrong) {
-            throw new IOException(file + " is damaged: stop the containers that use volumes, and delete it", wrong);
+            throw new IOException(
+                    file + " is damaged: stop the containers that use volumes, and delete this file", wrong);
         }
     }
 

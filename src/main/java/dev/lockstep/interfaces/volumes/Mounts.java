@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The uses of volumes on this machine. They are kept locally, so that a container can stop without the cluster, and
-/// copied into the volumes' records, where they prevent a removal. Thread-safe.
+/// Tracks which volumes are in use on this machine. Each use is stored locally, so that a container can stop
+/// while the cluster is unavailable. Each use is also copied into the replicated record of its volume, where it
+/// prevents the removal of the volume. Thread-safe.
 public final class Mounts {
-    /// In less, the other machines could not even answer.
+    /// The minimum time to wait for the files of a volume. The other machines could not respond in less time.
     private static final Duration GATHER_MIN = Duration.ofSeconds(2);
 
     private final Volumes volumes;
@@ -25,10 +26,10 @@ public final class Mounts {
     private final VolumeRecords records;
     private final HeldFile file;
 
-    /// A use on this machine; see [Use].
+    /// One use of a volume on this machine; see [Use].
     public record Held(VolumeName name, String id, String user) {}
 
-    /// @param local a directory that outlasts the process, and not a reboot
+    /// @param local a directory that survives a restart of the process, but not a reboot
     public Mounts(Volumes volumes, Path local) {
         this.volumes = volumes;
         this.node = volumes.node();
@@ -36,11 +37,11 @@ public final class Mounts {
         this.file = new HeldFile(local);
     }
 
-    /// Records a use, and waits until the files that any answering machine has saved in the volume are here. A call
-    /// that fails adds no use. Calls for one `id` must not overlap.
+    /// Records a use of a volume, and waits until this machine has the files that all reachable machines have
+    /// saved in the volume. A call that fails does not add a use. Calls with the same `id` must not overlap.
     ///
-    /// @param mayBeStale whether the files of this machine suffice while no majority answers
-    /// @return the volume's directory
+    /// @param mayBeStale whether to accept the possibly stale files on this machine if no majority is reachable
+    /// @return the directory of the volume
     public Path acquire(VolumeName name, String id, String user, Duration patience, boolean mayBeStale)
             throws IOException {
         boolean isNew = file.add(new Held(name, id, user));
@@ -55,7 +56,7 @@ public final class Mounts {
                 throw new VolumeRefused(
                         Reason.NOT_READY,
                         "the volume " + name
-                                + " waits for a majority of the nodes; `lockstep status` names the missing ones");
+                                + " is waiting for a majority of the nodes; `lockstep status` lists the missing nodes");
             }
             return volumes.directory(name);
         } catch (IOException failed) {
@@ -71,25 +72,28 @@ public final class Mounts {
                 && Files.isDirectory(volumes.directory(name));
     }
 
-    /// Writes also if the record has the use: a swap that takes it out may still be under way.
+    /// Writes this machine's uses to the record of the volume. Writes even if the record already contains the
+    /// use, because an earlier compare-and-swap that removes the use may still be in flight.
     private void record(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));
             if (read.volume().state() != State.LIVE) {
                 throw new VolumeRefused(
                         Reason.UNKNOWN,
-                        "the volume " + name + " was removed; to bring it back: lockstep volumes restore " + name);
+                        "the volume " + name + " was removed; to restore it, run lockstep volumes restore " + name);
             }
             return records.replace(read, withOwnUses(read.volume(), node.name()));
         });
     }
 
-    /// Adds the use of a mount that exists already. Never waits for the node: the record gets it by [#reconcile].
+    /// Adds a use for a mount that already exists. Never waits for the node: [#reconcile] adds the use to the
+    /// record of the volume later.
     public void hold(VolumeName name, String id, String user) throws IOException {
         var _ = file.add(new Held(name, id, user));
     }
 
-    /// Never waits for the node: the record keeps the use until [#reconcile].
+    /// Removes a use locally. Never waits for the node: [#reconcile] removes the use from the record of the
+    /// volume later.
     public void release(VolumeName name, String id) throws IOException {
         file.remove(name, id);
     }
@@ -98,8 +102,8 @@ public final class Mounts {
         return file.read();
     }
 
-    /// Anti-entropy: gives the records this machine's uses, and no others of it. Without a difference it only reads
-    /// from this node.
+    /// Anti-entropy: updates the volume records so that they list exactly the uses that this machine currently
+    /// has. If the records are already correct, this method only reads from the local node.
     public void reconcile() throws IOException {
         String self = node.name();
         for (Recorded known : records.all(Reading.LOCAL)) {
@@ -122,7 +126,10 @@ public final class Mounts {
                         .equals(Set.copyOf(withOwnUses(volume, self).uses()));
     }
 
-    /// @param volume read before this call, so that a use that is added later voids the swap
+    /// Returns the volume with this machine's uses replaced by its current uses.
+    ///
+    /// @param volume must have been read before this call, so that the compare-and-swap fails if a use is added
+    ///     later
     private Volume withOwnUses(Volume volume, String self) throws IOException {
         List<Use> uses = new ArrayList<>(volume.uses());
         uses.removeIf(use -> use.node().equals(self));

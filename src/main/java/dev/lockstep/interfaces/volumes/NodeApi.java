@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The requests of the HTTP API that volumes need. Paths are relative to the root of the folder. Thread-safe.
+/// The requests to a node's HTTP API that the volume drivers need. Paths are relative to the root of the folder.
+/// Thread-safe.
 ///
-/// After an [IOException], a request that changes something may still take effect, also later.
+/// A modifying request that throws an [IOException] may still take effect, even at a later time.
 public interface NodeApi {
-    /// Whose state a request reads.
+    /// The consistency level of a read.
     enum Reading {
-        /// This node's, which needs no majority and may be out of date.
+        /// Reads the state of this node. The read needs no majority, and the result may be stale.
         LOCAL,
-        /// The cluster's: linearizable.
+        /// Reads the current state of the cluster. The read is linearizable.
         AGREED
     }
 
@@ -23,8 +24,8 @@ public interface NodeApi {
 
     record Child(String name, boolean isDirectory, String revision) {}
 
-    /// @param index     every commit up to it is in this folder, if no line is `unsettled`
-    /// @param unsettled one line for each reason to wait on
+    /// @param index the log index up to which every commit is in this folder, provided that `unsettled` is empty
+    /// @param unsettled one line of text for each reason to keep waiting
     record Gathered(long index, List<String> unsettled) {}
 
     String name() throws IOException;
@@ -33,34 +34,34 @@ public interface NodeApi {
 
     Set<String> members() throws IOException;
 
-    /// Waits until the node runs and a majority answers it.
+    /// Waits until the node is running and can reach a majority.
     boolean awaitMajority(Duration patience) throws IOException;
 
     Optional<Document> read(String path, Reading reading) throws IOException;
 
-    /// @return empty also if there is no such directory
+    /// @return the entries of the directory; empty if the directory does not exist
     List<Child> list(String directory, Reading reading) throws IOException;
 
-    /// Compare-and-swap.
+    /// Writes a file by compare-and-swap.
     ///
-    /// @param revision that the file must have; empty if it must not exist
-    /// @return false if it has another one
+    /// @param revision the revision that the file must have; empty if the file must not exist
+    /// @return false if the file does not have the expected revision
     boolean replace(String path, Optional<String> revision, String text) throws IOException;
 
-    /// Does nothing if it exists.
+    /// Creates a directory. Does nothing if the directory already exists.
     void makeDirectory(String path) throws IOException;
 
-    /// Deletes a directory with all in it, for as long as it has this revision.
+    /// Deletes a directory recursively. The deletion stops if the directory does not have the given revision.
     ///
-    /// @param until a log index; a file that has changed later ends the deletion
-    /// @return whether it is gone
+    /// @param until a log index; the deletion stops at a file that was changed after this index
+    /// @return true if the directory does not exist afterwards
     boolean deleteDirectory(String path, String revision, long until) throws IOException;
 
-    /// The barrier `sync --from-all`.
+    /// Waits for the changes of all nodes below a path, as `lockstep sync --from-all` does.
     Gathered gather(String path, Duration patience) throws IOException;
 
-    /// Brings back the entries that a directory had at a log index. New files stay.
+    /// Restores the entries that a directory had at the log index `to`. Files that were created later are kept.
     ///
-    /// @param now a log index; later changes stay
+    /// @param now a log index; changes after this index are kept
     void rewind(String path, long to, long now) throws IOException;
 }

@@ -3,9 +3,9 @@ package dev.lockstep.interfaces.volumes;
 import java.util.List;
 import java.util.Map;
 
-/// A volume as the cluster has agreed on it.
+/// The state of a volume, as the cluster has committed it.
 ///
-/// @param labels notes of the driver that has created it
+/// @param labels metadata from the driver that created the volume
 public record Volume(VolumeName name, State state, List<Use> uses, Map<String, String> labels) {
     public Volume {
         uses = List.copyOf(uses);
@@ -14,16 +14,16 @@ public record Volume(VolumeName name, State state, List<Use> uses, Map<String, S
 
     public enum State {
         LIVE,
-        /// Nobody may begin to use it, and its files are being deleted.
+        /// The files of the volume are being deleted, and no new use is allowed.
         REMOVING,
-        /// Its files are in the history.
+        /// The volume was removed, and its files are in the history.
         REMOVED
     }
 
-    /// A mount on one machine.
+    /// One mount of a volume on one machine.
     ///
-    /// @param id   the driver's name for the mount, unique for the volume on that machine
-    /// @param user for people, such as `pod default/web-0`
+    /// @param id the driver's name for the mount, which is unique for the volume on that machine
+    /// @param user a human-readable name for the container or pod, such as `pod default/web-0`
     public record Use(String node, String id, String user) {}
 
     Volume with(State next) {

@@ -4,19 +4,20 @@ import java.util.regex.Pattern;
 
 /// The name of a volume: `uploads` for Docker, `NAMESPACE/CLAIM-ID` for Kubernetes.
 public record VolumeName(String text) implements Comparable<VolumeName> {
-    /// The directory of all volumes in the folder.
+    /// The directory in the folder that contains all volumes.
     static final String TOP = "volumes";
 
-    /// A part is a file name, with room for the suffix of the record.
+    /// One component of a volume name. It is used as a file name, so its length leaves space for the suffix of
+    /// the record file.
     private static final String PART = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,239}";
 
     private static final Pattern VALID = Pattern.compile(PART + "(/" + PART + ")?");
 
-    /// @throws IllegalArgumentException with a line for the user
+    /// @throws IllegalArgumentException if the name is invalid; the message is one line for the user
     public VolumeName {
         if (!isValid(text)) {
-            throw new IllegalArgumentException("no volume can be called " + text.replaceAll("\\p{Cntrl}", "?")
-                    + ": begin with a letter or digit, and use at most 240 of these and _ . -");
+            throw new IllegalArgumentException("invalid volume name " + text.replaceAll("\\p{Cntrl}", "?")
+                    + ": start with a letter or digit, and use at most 240 letters, digits and the characters _ . -");
         }
     }
 
@@ -24,12 +25,12 @@ public record VolumeName(String text) implements Comparable<VolumeName> {
         return VALID.matcher(text).matches();
     }
 
-    /// Its directory, relative to the root of the folder.
+    /// Returns the directory of the volume, relative to the root of the folder.
     public String path() {
         return TOP + "/" + text;
     }
 
-    /// Whether the directory of one is inside that of the other.
+    /// Returns whether the directory of either volume is inside the directory of the other volume.
     boolean overlaps(VolumeName other) {
         return text.startsWith(other.text + "/") || other.text.startsWith(text + "/");
     }

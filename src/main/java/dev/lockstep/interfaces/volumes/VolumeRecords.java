@@ -16,32 +16,35 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The record of each volume: the replicated file `volumes/.records/NAME.json`. It changes only by compare-and-swap,
-/// so the log decides between a mount on one machine and a removal on another. Thread-safe.
+/// Reads and writes the record of each volume, which is the replicated file `volumes/.records/NAME.json`. A
+/// record changes only by compare-and-swap, so the Raft log decides a race between a mount on one machine and a
+/// removal on another. Thread-safe.
 final class VolumeRecords {
     private static final String DIRECTORY = VolumeName.TOP + "/.records";
     private static final String SUFFIX = ".json";
 
-    /// Each lost attempt is another writer's success, so only a crowd reaches this.
+    /// The maximum number of attempts at a compare-and-swap. An attempt fails only when another writer succeeds,
+    /// so this limit is reached only under very heavy contention.
     private static final int ATTEMPTS_MAX = 200;
 
     private final NodeApi node;
-    /// The last revision that [#all] has read of each.
+    /// A cache of the record that [#all] last read for each volume.
     private final Map<VolumeName, Recorded> listed = new ConcurrentHashMap<>();
 
-    /// @param serial  counts the changes. Each so gets a new revision, which voids all that are still under way
-    /// @param wholeAt the log index before the removal began to delete; 0 until then
+    /// @param serial a counter of the writes to the record. It gives every write a new revision, so that any
+    ///     compare-and-swap that is still in flight fails
+    /// @param wholeAt the log index just before a removal began to delete files; 0 if no deletion has begun
     record Recorded(Volume volume, String revision, long serial, long wholeAt) {
-        /// The log index of the revision.
+        /// Returns the log index of the record's revision.
         long index() {
             return Long.parseLong(revision.substring(0, revision.indexOf('.')));
         }
     }
 
-    /// One attempt at a change, which begins by reading the record.
+    /// One attempt to change a record. Each attempt begins by reading the record.
     @FunctionalInterface
     interface Attempt {
-        /// @return false if it has to be repeated
+        /// @return false if the attempt has to be repeated
         boolean make() throws IOException;
     }
 
@@ -63,7 +66,8 @@ final class VolumeRecords {
         return document.isEmpty() ? Optional.empty() : Optional.of(parse(name, document.get()));
     }
 
-    /// Sorted by name. A damaged record is left out, so that it stops no other volume.
+    /// Returns all records, sorted by volume name. A damaged record is skipped, so that it does not affect other
+    /// volumes.
     List<Recorded> all(Reading reading) throws IOException {
         List<Recorded> all = new ArrayList<>();
         for (Map.Entry<VolumeName, String> one : revisions("", reading).entrySet()) {
@@ -72,7 +76,7 @@ final class VolumeRecords {
                 boolean isCurrent = known != null && known.revision().equals(one.getValue());
                 (isCurrent ? Optional.ofNullable(known) : read(one.getKey(), reading)).ifPresent(all::add);
             } catch (Damaged damaged) {
-                // Whoever asks for this volume gets the message.
+                // The error is reported when somebody requests this particular volume.
             }
         }
         all.forEach(one -> listed.put(one.volume().name(), one));
@@ -80,7 +84,7 @@ final class VolumeRecords {
         return all;
     }
 
-    /// @param namespace empty, or with a final slash
+    /// @param namespace an empty string, or the name of a namespace followed by a slash
     private Map<VolumeName, String> revisions(String namespace, Reading reading) throws IOException {
         Map<VolumeName, String> revisions = new HashMap<>();
         String directory = DIRECTORY + "/" + namespace;
@@ -98,7 +102,7 @@ final class VolumeRecords {
         return revisions;
     }
 
-    /// @return false if the volume has a record
+    /// @return false if the volume already has a record
     boolean add(Volume volume) throws IOException {
         return node.replace(path(volume.name()), Optional.empty(), text(volume, 1, 0));
     }
@@ -154,7 +158,7 @@ final class VolumeRecords {
 
     private static final class Damaged extends IOException {
         Damaged(VolumeName name, Exception cause) {
-            super("the record of the volume " + name + " is damaged: lockstep restore " + path(name), cause);
+            super("the record of the volume " + name + " is damaged: run lockstep restore " + path(name), cause);
         }
     }
 }

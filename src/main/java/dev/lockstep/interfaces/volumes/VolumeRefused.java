@@ -2,16 +2,16 @@ package dev.lockstep.interfaces.volumes;
 
 import java.io.IOException;
 
-/// The state of a volume forbids an order. The message is one line for the user.
+/// Thrown if the state of a volume does not allow an operation. The message is one line for the user.
 public final class VolumeRefused extends IOException {
     private final Reason reason;
 
     public enum Reason {
         UNKNOWN,
         IN_USE,
-        /// Its directory would be inside another volume, or contain one.
+        /// The directory of the volume would be inside another volume, or would contain another volume.
         TAKEN,
-        /// Files or the majority are missing; the same order may succeed later.
+        /// Files have not arrived yet, or no majority is reachable. The same operation may succeed later.
         NOT_READY
     }
 
@@ -21,7 +21,8 @@ public final class VolumeRefused extends IOException {
     }
 
     public static VolumeRefused unknown(VolumeName name) {
-        return new VolumeRefused(Reason.UNKNOWN, "no volume is called " + name + "; `lockstep volumes` lists them");
+        return new VolumeRefused(
+                Reason.UNKNOWN, "there is no volume named " + name + "; `lockstep volumes` lists all volumes");
     }
 
     public Reason reason() {

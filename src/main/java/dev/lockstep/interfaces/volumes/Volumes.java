@@ -14,13 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Creates, removes and restores the volumes of a cluster. Every order is idempotent, can be interrupted anywhere, and
-/// can be given on several machines at once. Thread-safe.
+/// Creates, removes and restores the volumes of a cluster. Every operation is idempotent, can be interrupted at
+/// any point, and can run on several machines simultaneously. Thread-safe.
 ///
-/// A removal first changes the record to [State#REMOVING], which needs a record without uses and admits no new one.
-/// Whoever finds that state completes the removal before anything else.
+/// A removal first changes the record of the volume to [State#REMOVING]. This is only possible if the record
+/// lists no uses, and the state prevents new uses. Any caller that finds a volume in this state completes the
+/// removal before it does anything else.
 public final class Volumes {
-    /// The option of a Docker volume, and the parameter of a storage class, that asks for [#order].
+    /// The name of the Docker volume option and of the storage class parameter that make a volume an ordered
+    /// directory; see [#order].
     public static final String ORDERED = "ordered";
 
     private static final Duration GATHER_MAX = Duration.ofSeconds(30);
@@ -34,12 +36,12 @@ public final class Volumes {
         this.records = new VolumeRecords(node);
     }
 
-    /// As this node knows it, also without a majority.
+    /// Returns a volume from the local state of this node. Works without a majority.
     public Optional<Volume> find(VolumeName name) throws IOException {
         return records.read(name, Reading.LOCAL).map(Recorded::volume);
     }
 
-    /// As this node knows them, also the removed ones. Sorted by name.
+    /// Returns all volumes from the local state of this node, including removed volumes, sorted by name.
     public List<Volume> list() throws IOException {
         return records.all(Reading.LOCAL).stream().map(Recorded::volume).toList();
     }
@@ -48,10 +50,10 @@ public final class Volumes {
         return node.folder().resolve(name.path());
     }
 
-    /// Returns when the directory is in this node's folder. One that exists already keeps its files, and a live
-    /// volume its labels.
+    /// Creates a volume, and returns when its directory is in this node's folder. An existing directory keeps its
+    /// files, and an existing live volume keeps its labels.
     public void create(VolumeName name, Map<String, String> labels) throws IOException {
-        requireApart(name, "take another name");
+        requireApart(name, "choose another name");
         Volume fresh = new Volume(name, State.LIVE, List.of(), labels);
         VolumeRecords.repeat(name, () -> {
             Optional<Recorded> read = records.read(name, Reading.AGREED);
@@ -68,7 +70,8 @@ public final class Volumes {
         var _ = gather(name, GATHER_MAX);
     }
 
-    /// Makes the volume an ordered directory, by a line in the folder's list. Call this before it gets its first file.
+    /// Makes the volume an ordered directory by adding a line to `.lockstepordered`. Call this before the first
+    /// file is written to the volume.
     public void order(VolumeName name) throws IOException {
         String list = OrderedDirectories.FILE.toString();
         String line = "/" + name.path() + "/";
@@ -83,7 +86,8 @@ public final class Volumes {
         });
     }
 
-    /// The removal of a volume would delete one inside it, whoever uses that.
+    /// Refuses nested volumes. Removing the outer volume would also delete the inner volume, even while it is in
+    /// use.
     private void requireApart(VolumeName name, String remedy) throws IOException {
         for (Recorded other : records.all(Reading.AGREED)) {
             Volume volume = other.volume();
@@ -95,14 +99,15 @@ public final class Volumes {
         }
     }
 
-    /// Deletes the directory on all machines. Its files stay in the history. Does nothing for an unknown name.
+    /// Deletes the directory of a volume on all machines. Its files remain in the history. Does nothing if the
+    /// volume does not exist.
     ///
-    /// @throws VolumeRefused while a member uses it
+    /// @throws VolumeRefused if a member is using the volume
     public void remove(VolumeName name) throws IOException {
         remove(name, false);
     }
 
-    /// Also removes a volume that is in use.
+    /// Removes a volume even if it is in use.
     public void removeByForce(VolumeName name) throws IOException {
         remove(name, true);
     }
@@ -129,15 +134,17 @@ public final class Volumes {
                 .toList();
         if (!users.isEmpty()) {
             throw new VolumeRefused(
-                    Reason.IN_USE, "the volume " + volume.name() + " is used by " + some(users) + ": stop that first");
+                    Reason.IN_USE,
+                    "the volume " + volume.name() + " is used by " + some(users)
+                            + ": stop the containers that use it first");
         }
     }
 
-    /// Takes one step of a removal. Between any two requests others may complete it and create the volume again.
-    /// So the deletion is fenced: by a log index and the directory's revision, both read before a swap confirms
-    /// the state.
+    /// Performs one step of a removal. Between any two requests, other machines may complete the removal and
+    /// create the volume again. The deletion is therefore fenced by a log index and by the revision of the
+    /// directory. Both are read before a compare-and-swap confirms that the volume is still being removed.
     ///
-    /// @return false, because the caller has to read the record again
+    /// @return always false, because the caller has to read the record again
     private boolean continueRemoval(Recorded read) throws IOException {
         Volume volume = read.volume();
         long until = gather(volume.name(), GATHER_MAX);
@@ -160,7 +167,7 @@ public final class Volumes {
                 .findFirst();
     }
 
-    /// Brings a removed volume back with its files and labels. Does nothing to a live one.
+    /// Restores a removed volume with its files and labels. Does nothing if the volume is live.
     public void restore(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));
@@ -168,7 +175,7 @@ public final class Volumes {
                 case LIVE -> true;
                 case REMOVING -> continueRemoval(read);
                 case REMOVED -> {
-                    requireApart(name, "remove that first");
+                    requireApart(name, "remove that volume first");
                     node.rewind(name.path(), read.wholeAt(), read.index());
                     yield records.replace(read, read.volume().with(State.LIVE));
                 }
@@ -178,9 +185,9 @@ public final class Volumes {
         var _ = gather(name, GATHER_MAX);
     }
 
-    /// Waits until this folder has the files that any answering machine has saved in the volume.
+    /// Waits until this node's folder has the files that all reachable machines have saved in the volume.
     ///
-    /// @return a log index that covers them
+    /// @return a log index at which all of these files are committed
     long gather(VolumeName name, Duration patience) throws IOException {
         NodeApi.Gathered gathered = node.gather(name.path(), patience);
         if (!gathered.unsettled().isEmpty()) {

@@ -1,5 +1,6 @@
-/// Directories of the folder as volumes for containers. In: the orders of an engine. Out: requests to the HTTP API of
-/// a node, through [NodeApi]. Runs in a process of its own beside the node, which loads nothing of it.
+/// Provides directories of the folder as volumes for containers. In: operations that a container engine
+/// requests. Out: requests to the HTTP API of a node, through [NodeApi]. This code runs in a separate process
+/// next to the node, and the node loads none of it.
 ///
 /// May use `order`.
 @NullMarked

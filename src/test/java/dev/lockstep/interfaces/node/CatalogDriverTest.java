@@ -16,9 +16,10 @@ final class CatalogDriverTest {
     @TempDir
     private Path directory;
 
-    /// Clients that wait for the log index would otherwise wait for the next commit.
+    /// Without this notification, clients that wait for the snapshot's log index would wait until the next
+    /// commit.
     @Test
-    void theLogIndexOfASnapshotIsPassedOn() throws IOException {
+    void installingSnapshotReportsItsLogIndex() throws IOException {
         Path snapshot = directory.resolve("snapshot");
         Catalog other = new Catalog(new MemoryStore());
         other.advance(7);

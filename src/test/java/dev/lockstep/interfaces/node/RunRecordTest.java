@@ -58,14 +58,14 @@ final class RunRecordTest {
     }
 
     @Test
-    void firstRunFollowsNoLoss() throws Exception {
+    void firstRunNeedsNoRecovery() throws Exception {
         assertThat(RunRecord.begun(booted("one"), _ -> 0, config.home(), Optional.empty())
                         .isRecovering())
                 .isFalse();
     }
 
     @Test
-    void killIsNoLoss() throws Exception {
+    void killedProcessNeedsNoRecovery() throws Exception {
         assertThat(next("one", before).isRecovering()).isFalse();
     }
 
@@ -75,7 +75,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void replicaIsToldOfKills() throws Exception {
+    void previousRunReportsWhetherProcessWasKilled() throws Exception {
         assertThat(followed()).isEqualTo(new PreviousRun(0, false, -60_000_000_000L, Optional.empty()));
         assertThat(followed()).isEqualTo(new PreviousRun(0, true, -60_000_000_000L, Optional.empty()));
         before.ended().write(new DurableFiles(), config.state());
@@ -83,24 +83,24 @@ final class RunRecordTest {
     }
 
     @Test
-    void anotherBootIsLossAndKeepsTheSyncPoint() throws Exception {
+    void rebootWithoutCleanShutdownStartsRecoveryFromLastSyncPoint() throws Exception {
         RunRecord after = next("two", before);
         assertThat(after.isRecovering()).isTrue();
         assertThat(after.syncedIndex()).isEqualTo(7);
     }
 
     @Test
-    void syncPointThatEndsAfterTheRunLeavesItsEndOrderly() throws Exception {
+    void shutdownRemainsCleanIfSyncPointIsRecordedAfterwards() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
     @Test
-    void anotherBootAfterOrderlyEndIsNoLoss() throws Exception {
+    void rebootAfterCleanShutdownNeedsNoRecovery() throws Exception {
         assertThat(next("two", before.ended()).isRecovering()).isFalse();
     }
 
     @Test
-    void anotherMountOrDeviceIsLoss() throws Exception {
+    void changedMountOrDeviceStartsRecovery() throws Exception {
         RunRecord.MountId place = before.folder();
         for (RunRecord.MountId other : new RunRecord.MountId[] {
             new RunRecord.MountId(place.device() + "1", place.mount()),
@@ -112,44 +112,44 @@ final class RunRecordTest {
     }
 
     @Test
-    void numbersOfMountsInAnotherTableTellNothing() throws Exception {
+    void mountIdFromAnotherNamespaceDoesNotStartRecovery() throws Exception {
         RunRecord.MountId other = new RunRecord.MountId(before.folder().device(), "mnt:[1]/99");
         RunRecord moved = new RunRecord(before.boot(), other, before.state(), false, false, 7, 70);
         assertThat(next("one", moved).isRecovering()).isFalse();
     }
 
-    /// As when a container is killed and started again: the kernel uses the name of its table once more.
+    /// When a container is killed and started again, the kernel can reuse the id of its mount namespace.
     @Test
-    void tableOfMountsIsKnownByItsOtherMounts() throws Exception {
+    void newNamespaceWithReusedIdIsNotMistakenForRemount() throws Exception {
         RunRecord killed = RunRecord.begun(mounted(21, 27), _ -> 0, config.home(), Optional.empty());
         assertThat(RunRecord.begun(mounted(51, 57), _ -> 0, config.home(), Optional.of(killed))
                         .isRecovering())
                 .isFalse();
         assertThat(RunRecord.begun(mounted(21, 28), _ -> 0, config.home(), Optional.of(killed))
                         .isRecovering())
-                .as("mounted again")
+                .as("the disk was mounted again")
                 .isTrue();
     }
 
     @Test
-    void diskThatIsMountedAgainUnderItsOldNumberIsKnownByItsUniqueId() throws Exception {
+    void remountWithReusedMountIdIsDetectedByUniqueId() throws Exception {
         Optional<RunRecord> killed =
                 Optional.of(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), Optional.empty()));
         assertThat(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), killed)
                         .isRecovering())
-                .as("the same mount")
+                .as("the mount is unchanged")
                 .isFalse();
         assertThat(RunRecord.begun(mounted(21, 27), unique(100, 102), config.home(), killed)
                         .isRecovering())
-                .as("mounted again")
+                .as("the disk was mounted again")
                 .isTrue();
         assertThat(RunRecord.begun(mounted(21, 27), unique(200, 201), config.home(), killed)
                         .isRecovering())
-                .as("a service with a new namespace")
+                .as("the service restarted in a new mount namespace")
                 .isFalse();
         assertThat(RunRecord.begun(mounted(21, 27), _ -> 0, config.home(), killed)
                         .isRecovering())
-                .as("no unique ids")
+                .as("the kernel has no unique mount ids")
                 .isFalse();
     }
 
@@ -169,15 +169,15 @@ final class RunRecordTest {
     }
 
     @Test
-    void killDuringTheRecoveryLeavesItToTheNextRun() throws Exception {
+    void nextRunContinuesInterruptedRecovery() throws Exception {
         RunRecord recovering = next("two", before);
         assertThat(next("two", recovering).isRecovering()).isTrue();
         assertThat(next("two", recovering.synced(9, 90)).isRecovering()).isFalse();
     }
 
-    /// The end of a power loss, as a node sees it that starts now.
+    /// Starts a run after a power loss, and returns the latest time at which that run assumes writes were lost.
     ///
-    /// @param bootMillis time of the boot by the machine's present clock
+    /// @param bootMillis the boot time according to the machine's current clock
     private long lossMillis(long bootMillis) throws IOException {
         Machine machine = booted("two");
         Files.writeString(machine.proc().resolve("stat"), "btime " + bootMillis / 1_000 + "\n");
@@ -188,9 +188,9 @@ final class RunRecordTest {
                 .beforeNanos());
     }
 
-    /// A machine without a battery for its clock starts with the time of its last shutdown.
+    /// A machine without a battery-backed clock boots with the time of its last shutdown.
     @Test
-    void clockBehindMakesNoEditsOfLostWrites() throws Exception {
+    void lostWritesAreNotMistakenForEditsIfClockIsBehind() throws Exception {
         before.write(new DurableFiles(), config.state());
         Path written = Files.createDirectories(config.state().resolve("index")).resolve("000004.log");
         long lastMillis = 1_800_000_000_000L;
@@ -205,15 +205,17 @@ final class RunRecordTest {
     }
 
     @Test
-    void editsSinceTheBootAreEdits() throws Exception {
+    void editsAfterBootAreNotMistakenForLostWrites() throws Exception {
         before.write(new DurableFiles(), config.state());
         assertThat(lossMillis(1_800_000_000_000L)).isEqualTo(1_800_000_000_000L);
-        assertThat(lossMillis(1_800_000_000_000L)).as("killed").isEqualTo(1_800_000_000_000L);
+        assertThat(lossMillis(1_800_000_000_000L))
+                .as("the first start was killed")
+                .isEqualTo(1_800_000_000_000L);
     }
 
-    /// What a user does after the node has ended is an edit.
+    /// Changes that a user makes after the node has exited are edits, not lost writes.
     @Test
-    void failureOfDiskIsLossOfWhatWasWrittenBefore() throws Exception {
+    void diskFailureMarksOnlyEarlierWritesAsPossiblyLost() throws Exception {
         before.doubted().write(new DurableFiles(), config.state());
         FileTime failed = FileTime.fromMillis(before.syncedMillis() + 5_000);
         Files.setLastModifiedTime(config.state().resolve("run"), failed);
@@ -223,7 +225,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void recordIsReadAsItWasWritten() throws Exception {
+    void recordIsReadBackUnchanged() throws Exception {
         assertThat(RunRecord.read(home)).isEmpty();
         before.write(new DurableFiles(), home);
         assertThat(RunRecord.read(home)).contains(before);
@@ -232,7 +234,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void damagedOrMissingRecordIsLossOfEverything() throws Exception {
+    void damagedOrMissingRecordStartsFullRecovery() throws Exception {
         Files.writeString(home.resolve("run"), "garbage");
         assertThat(next("one", RunRecord.read(home).orElseThrow()).isRecovering())
                 .isTrue();

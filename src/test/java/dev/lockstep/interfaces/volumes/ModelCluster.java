@@ -16,24 +16,25 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A catalog with the promises of [NodeApi], and no more: requests and answers get lost, changes take effect long
-/// after their failure, and a node's own state is old. One thread at a time.
+/// A simulated cluster that provides only the guarantees of [NodeApi]. Requests and responses get lost, failed
+/// changes can take effect much later, and local reads are stale. Only one thread may use it at a time.
 final class ModelCluster {
     final Set<String> members = new HashSet<>();
-    /// Of a hundred requests.
+    /// The percentage of requests that fail.
     int failingPercent;
 
     boolean hasMajority = true;
-    /// Gets the path of each entry before it is deleted.
+    /// Receives the path of each entry before the entry is deleted.
     Consumer<String> deleting = _ -> {};
-    /// Runs wherever other threads may come between.
+    /// Runs at every point where another thread could be scheduled.
     Runnable pause = () -> {};
 
     private final Random random;
     private final Path folder;
     /// The catalog at each log index.
     private final List<NavigableMap<String, Entry>> log = new ArrayList<>(List.of(new TreeMap<>()));
-    /// Changes that have failed for their caller, and files that are saved and not yet committed.
+    /// `late` holds the changes that failed for their caller but will still take effect. `saved` holds the files
+    /// that were saved but are not committed yet.
     private final List<Runnable> late = new ArrayList<>();
 
     private final List<String> saved = new ArrayList<>();
@@ -54,12 +55,13 @@ final class ModelCluster {
         return new Machine(name);
     }
 
-    /// A program saves a file. It is committed later, at the latest for a barrier.
+    /// Simulates an application that saves a file. The file is committed later, at the latest when `gather` is
+    /// called.
     void save(String path) {
         saved.add(path);
     }
 
-    /// Lets one thing happen that was under way.
+    /// Completes one pending operation: a delayed change or the commit of a saved file.
     void catchUpOnce() {
         if (!late.isEmpty() && random.nextBoolean()) {
             late.remove(random.nextInt(late.size())).run();
@@ -78,7 +80,7 @@ final class ModelCluster {
         return now().containsKey(path);
     }
 
-    /// The committed and the saved files below a directory.
+    /// Returns the files below a directory, including saved files that are not committed yet.
     Set<String> files(String directory) {
         Set<String> files = new HashSet<>(below(now(), directory).keySet());
         saved.stream().filter(path -> path.startsWith(directory + "/")).forEach(files::add);
@@ -181,7 +183,7 @@ final class ModelCluster {
         public boolean replace(String path, Optional<String> revision, String text) throws IOException {
             return request(() -> {
                 boolean isExpected = revision(path).equals(revision);
-                // An upload of the same bytes need not make a revision.
+                // The real node does not have to create a new revision if an upload contains the same bytes.
                 if (isExpected
                         && (!has(path)
                                 || !Objects.requireNonNull(now().get(path))
@@ -206,7 +208,7 @@ final class ModelCluster {
         @Override
         public boolean deleteDirectory(String path, String revision, long until) throws IOException {
             while (request(() -> deleteOne(path, revision, until))) {
-                // Each entry is a commit of its own.
+                // Each entry is deleted by a separate commit.
             }
             return !has(path);
         }

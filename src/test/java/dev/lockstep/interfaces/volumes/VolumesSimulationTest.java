@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three machines create, mount, remove and restore one volume at once, on a [ModelCluster]. The seed chooses whose
-/// request comes next, and stalls some threads for long.
+/// Three machines concurrently create, mount, remove and restore one volume on a [ModelCluster]. The random seed
+/// decides which request runs next, and stalls some threads for a long time.
 final class VolumesSimulationTest {
     private static final VolumeName NAME = new VolumeName("uploads");
     private static final int STEPS = 1500;
@@ -27,7 +27,7 @@ final class VolumesSimulationTest {
     private Path home;
 
     @Test
-    void nothingIsDeletedUnderAContainerAndARemovalCanBeUndone() throws Exception {
+    void mountedVolumeIsNeverDeletedAndRemovedVolumeCanBeRestored() throws Exception {
         int mounts = 0;
         int deletions = 0;
         for (int seed = 0; seed < Effort.of(40, 200, 5000); seed++) {
@@ -42,8 +42,8 @@ final class VolumesSimulationTest {
     }
 
     @FunctionalInterface
-    private interface Order {
-        void give() throws IOException;
+    private interface Operation {
+        void run() throws IOException;
     }
 
     private static final class Scene {
@@ -74,7 +74,7 @@ final class VolumesSimulationTest {
             cluster.deleting = path -> {
                 deletions++;
                 if (running > 0) {
-                    violations.add(path + " is deleted under a container");
+                    violations.add(path + " was deleted while a container was using the volume");
                 }
             };
         }
@@ -83,11 +83,11 @@ final class VolumesSimulationTest {
             for (int idle = random.nextInt(40); idle > 0; idle--) {
                 pause();
             }
-            // An engine uses an id again when it starts a container again.
+            // Docker reuses the mount id when it restarts a container.
             var _ = local.acquire(NAME, "only", "a container", Duration.ZERO, false);
             running++;
             if (!cluster.has(NAME.path())) {
-                violations.add("a container has no directory");
+                violations.add("the volume directory of a running container is missing");
             }
             for (int steps = random.nextInt(6); steps > 0; steps--) {
                 if (random.nextBoolean()) {
@@ -131,7 +131,8 @@ final class VolumesSimulationTest {
             removeAndRestore();
         }
 
-        /// Alone, but each order is interrupted and repeated.
+        /// Removes and restores the volume without concurrent actors. Requests still fail, so each operation is
+        /// retried.
         private void removeAndRestore() throws IOException {
             Volumes volumes = new Volumes(cluster.node("web1"));
             cluster.catchUp();
@@ -145,24 +146,24 @@ final class VolumesSimulationTest {
             cluster.failingPercent = 15;
             repeat(() -> volumes.remove(NAME));
             if (cluster.has(NAME.path())) {
-                violations.add("the removal has left " + cluster.files(NAME.path()));
+                violations.add("the removal did not delete " + cluster.files(NAME.path()));
             }
             repeat(() -> volumes.restore(NAME));
             cluster.catchUp();
             if (!cluster.files(NAME.path()).equals(files)) {
-                violations.add(files + " are back as " + cluster.files(NAME.path()));
+                violations.add(files + " were restored as " + cluster.files(NAME.path()));
             }
         }
 
-        private void repeat(Order order) throws VolumeRefused {
+        private void repeat(Operation operation) throws VolumeRefused {
             while (true) {
                 try {
-                    order.give();
+                    operation.run();
                     return;
                 } catch (VolumeRefused refused) {
                     throw refused;
                 } catch (IOException lost) {
-                    // The order is given again.
+                    // The request failed, so the loop retries the operation.
                 }
             }
         }
@@ -173,14 +174,14 @@ final class VolumesSimulationTest {
             actor.turn.acquireUninterruptibly();
         }
 
-        /// Gives its order again and again, on a thread that runs only during its steps.
+        /// Repeats one operation on its own thread, which runs only while [#step] is being called.
         private final class Actor {
             final Semaphore turn = new Semaphore(0);
             int stalledUntil;
             boolean hasEnded;
 
-            Actor(Order order) {
-                Thread.ofVirtual().start(() -> live(order));
+            Actor(Operation operation) {
+                Thread.ofVirtual().start(() -> live(operation));
             }
 
             void step() {
@@ -189,14 +190,14 @@ final class VolumesSimulationTest {
                 paused.acquireUninterruptibly();
             }
 
-            private void live(Order order) {
+            private void live(Operation operation) {
                 turn.acquireUninterruptibly();
                 try {
                     while (!isEnding) {
                         try {
-                            order.give();
+                            operation.run();
                         } catch (IOException refusedOrLost) {
-                            // Both are usual here.
+                            // Refused and lost requests are both expected in this simulation.
                         }
                         pause();
                     }

@@ -45,11 +45,12 @@ final class VolumesTest {
     }
 
     @Test
-    void useOutlastsTheProcessAndNotAReboot() throws IOException {
+    void volumeRemainsInUseAfterDriverRestartButNotAfterReboot() throws IOException {
         assertThat(mount(false)).isEqualTo(home.resolve("volumes/uploads"));
         startThere("run").reconcile();
         assertThatThrownBy(() -> here.remove(NAME))
-                .hasMessage("the volume uploads is used by container web on web2: stop that first");
+                .hasMessage(
+                        "the volume uploads is used by container web on web2: stop the containers that use it first");
 
         startThere("run-after-a-reboot").reconcile();
         here.remove(NAME);
@@ -57,7 +58,7 @@ final class VolumesTest {
     }
 
     @Test
-    void useOfARemovedMemberDoesNotCount() throws IOException {
+    void mountOnRemovedMemberDoesNotPreventVolumeRemoval() throws IOException {
         mount(false);
         cluster.members.remove("web2");
         here.remove(NAME);
@@ -65,9 +66,11 @@ final class VolumesTest {
     }
 
     @Test
-    void withoutAMajorityOnlyAStaleMountBeginsAndIsRecordedLater() throws IOException {
+    void withoutMajorityOnlyStaleMountSucceedsAndIsRecordedLater() throws IOException {
         cluster.hasMajority = false;
-        assertThatThrownBy(() -> mount(true)).as("its directory is not here").hasMessageContaining("majority");
+        assertThatThrownBy(() -> mount(true))
+                .as("the volume's directory is not on this machine")
+                .hasMessageContaining("majority");
         Files.createDirectories(home.resolve(NAME.path()));
         assertThatThrownBy(() -> mount(false)).hasMessageContaining("majority");
         assertThat(there.held()).isEmpty();
@@ -79,7 +82,7 @@ final class VolumesTest {
     }
 
     @Test
-    void repeatedMountThatFailsKeepsTheUse() throws IOException {
+    void volumeRemainsInUseIfRepeatedMountFails() throws IOException {
         mount(false);
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(false)).isInstanceOf(VolumeRefused.class);
@@ -87,7 +90,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoreKeepsTheLabelsAndCreateBeginsEmpty() throws IOException {
+    void restoredVolumeKeepsFilesAndLabelsButRecreatedVolumeIsEmpty() throws IOException {
         cluster.save(NAME.path() + "/photo");
         here.remove(NAME);
         assertThatThrownBy(() -> mount(false)).hasMessageContaining("lockstep volumes restore uploads");
@@ -102,22 +105,23 @@ final class VolumesTest {
     }
 
     @FunctionalInterface
-    private interface Order {
-        void give() throws IOException;
+    private interface Operation {
+        void run() throws IOException;
     }
 
-    /// Gives an order, and stalls it at one point for the whole of another.
+    /// Runs the operation `stalled`, pauses it at the given scheduling point, and runs `between` completely
+    /// during the pause.
     ///
-    /// @return false if it has fewer points
-    private boolean interleave(int point, Order stalled, Order between) throws IOException {
+    /// @return false if `stalled` finished before it reached that point
+    private boolean interleave(int point, Operation stalled, Operation between) throws IOException {
         AtomicInteger passed = new AtomicInteger();
         cluster.pause = () -> {
             if (passed.getAndIncrement() == point) {
-                assertThatCode(between::give).doesNotThrowAnyException();
+                assertThatCode(between::run).doesNotThrowAnyException();
             }
         };
         try {
-            stalled.give();
+            stalled.run();
         } catch (VolumeRefused inUse) {
             assertThat(inUse.reason()).isEqualTo(VolumeRefused.Reason.IN_USE);
         }
@@ -126,8 +130,8 @@ final class VolumesTest {
     }
 
     @Test
-    void stalledRemovalSparesTheNextVolumeOfThatName() throws IOException {
-        Order again = () -> {
+    void stalledRemovalDoesNotDeleteRecreatedVolume() throws IOException {
+        Operation again = () -> {
             here.remove(NAME);
             here.create(NAME, Map.of());
             mount(false);
@@ -140,7 +144,7 @@ final class VolumesTest {
     }
 
     @Test
-    void stalledReconciliationKeepsTheUseOfARestartedContainer() throws IOException {
+    void stalledReconciliationDoesNotForgetMountOfRestartedContainer() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {
@@ -150,7 +154,7 @@ final class VolumesTest {
     }
 
     @Test
-    void noVolumeIsInsideAnother() throws IOException {
+    void volumesCannotBeNested() throws IOException {
         assertThatThrownBy(() -> here.create(new VolumeName("uploads/claim"), Map.of()))
                 .hasMessageContaining("share a directory with the volume uploads");
         here.create(new VolumeName("shop/claim"), Map.of());
@@ -159,7 +163,7 @@ final class VolumesTest {
     }
 
     @Test
-    void noVolumeIsRestoredAroundAnother() throws IOException {
+    void volumeIsNotRestoredIfItWouldContainAnotherVolume() throws IOException {
         here.remove(NAME);
         here.create(new VolumeName("uploads/claim"), Map.of());
         assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");
@@ -167,16 +171,16 @@ final class VolumesTest {
     }
 
     @Test
-    void damagedRecordStopsNoOtherVolume() throws IOException {
+    void damagedRecordDoesNotAffectOtherVolumes() throws IOException {
         cluster.put("volumes/.records/logs.json", false, "{\"state\": ");
         assertThat(here.list()).extracting(Volume::name).containsExactly(NAME);
         assertThatThrownBy(() -> here.remove(new VolumeName("logs")))
-                .hasMessageEndingWith("damaged: lockstep restore volumes/.records/logs.json");
+                .hasMessageEndingWith("damaged: run lockstep restore volumes/.records/logs.json");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "..", ".records", "a/../b", "a/b/c", "/a", "a/", "a b", "a\n"})
-    void nameCannotLeaveItsDirectory(String text) {
-        assertThatThrownBy(() -> new VolumeName(text)).hasMessageStartingWith("no volume can be called");
+    void invalidOrPathTraversingVolumeNameIsRejected(String text) {
+        assertThatThrownBy(() -> new VolumeName(text)).hasMessageStartingWith("invalid volume name");
     }
 }

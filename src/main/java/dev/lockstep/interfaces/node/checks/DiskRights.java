@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Compares and copies the permissions of entries anywhere on this machine, with their access control lists. Paths
-/// are absolute, below the root, and lead through no symlink.
+/// Compares and copies the permissions of files and directories anywhere on this machine, including their access
+/// control lists. All paths must be absolute, must not be `/` itself, and must not pass through a symlink.
 public final class DiskRights implements AutoCloseable {
     private final FolderRoot machine;
     private final LocalUsers users = new LocalUsers(System::nanoTime);
@@ -22,7 +22,7 @@ public final class DiskRights implements AutoCloseable {
         this.machine = NativeFolderRoot.open(Path.of("/"));
     }
 
-    /// Whether a directory keeps out somebody who may list or enter another one.
+    /// Returns whether the directory `above` denies entry to a user who may list or enter `directory`.
     public boolean isBarrier(Path above, Path directory) throws IOException {
         Stamp open = stamp(directory);
         Stamp closed = stamp(above);
@@ -30,7 +30,8 @@ public final class DiskRights implements AutoCloseable {
                 || users.isAnybodyOnlyIn(open, LocalUsers.SEARCH, closed, LocalUsers.SEARCH);
     }
 
-    /// Whether somebody may read or enter one entry, and not another one of the same kind.
+    /// Returns whether some user may read or enter `one` but not `other`. Both paths must be of the same file
+    /// type.
     public boolean isMoreOpen(Path one, Path other) throws IOException {
         Stamp open = stamp(one);
         Stamp closed = stamp(other);
@@ -39,9 +40,9 @@ public final class DiskRights implements AutoCloseable {
                         && users.isAnybodyOnlyIn(open, LocalUsers.SEARCH, closed, LocalUsers.SEARCH));
     }
 
-    /// Gives a file or directory the permission bits and the access control lists of another one.
+    /// Copies the permission bits and the access control lists from one file or directory to another.
     ///
-    /// @return false if its file system cannot store the lists, so that it got fewer permissions
+    /// @return false if the file system of `to` cannot store the lists, so that `to` received fewer permissions
     public boolean copy(Path from, Path to) throws IOException {
         return LocalUsers.allowLike(stamp(from), machine.rights(inMachine(to), stamp(to)));
     }

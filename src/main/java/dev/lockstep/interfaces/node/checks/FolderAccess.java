@@ -27,8 +27,9 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which files of the folder a local user may access through the node: administrators all, others those
-/// that they may access on the disk. Any thread; may block.
+/// Decides which files of the folder a local user may access through the node. Administrators may access all
+/// files. Other users may access the files that they could also access directly on disk. Thread-safe; calls may
+/// block.
 public final class FolderAccess implements AutoCloseable {
     public static final String GROUP = "lockstep";
     public static final String ADMINISTRATORS = "administrators are root and the group " + GROUP;
@@ -44,17 +45,17 @@ public final class FolderAccess implements AutoCloseable {
 
     public enum Wish {
         READ,
-        /// List the entries of a directory, with their attributes.
+        /// Lists the entries of a directory with their attributes.
         LIST,
         WRITE,
         DELETE,
-        /// Replace the current content by an older revision.
+        /// Replaces the current content of a file with an older revision.
         RESTORE
     }
 
     public FolderAccess(Path folder, Catalog catalog) throws IOException {
-        // Starts at the root of the file system, because the permissions of the folder's parent directories count
-        // too.
+        // Access checks start at the root of the file system, because the permissions of the folder's parent
+        // directories also apply.
         this.machine = NativeFolderRoot.open(Path.of("/"));
         this.folder = RelativePath.of(folder.toRealPath().toString().substring(1));
         this.catalog = catalog;
@@ -62,7 +63,7 @@ public final class FolderAccess implements AutoCloseable {
         this.self = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
-    /// The id of a local user; empty if unknown.
+    /// Returns the id of a local user, or empty if the user is unknown.
     public OptionalInt id(UserPrincipal user) throws IOException {
         return users.id(user);
     }
@@ -79,7 +80,8 @@ public final class FolderAccess implements AutoCloseable {
         return users.isOwner(user, agreed);
     }
 
-    /// The attributes that the kernel would give a user's new file at a path, and the missing directories above it.
+    /// Returns the attributes that the kernel would assign if the user created a file at this path, and the
+    /// attributes for any missing parent directories.
     public NewAttributes ofNew(int user, RelativePath path) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             try {
@@ -89,13 +91,15 @@ public final class FolderAccess implements AutoCloseable {
                             users.ofNew(user, Kind.FILE, above), users.ofNew(user, Kind.DIRECTORY, above));
                 }
             } catch (FolderException closedOrGone) {
-                // The next directory above it decides.
+                // This directory is inaccessible or was deleted, so the loop tries its parent.
             }
         }
         return NewAttributes.USUAL;
     }
 
-    /// @param revision the requested one, for [Wish#READ] and [Wish#RESTORE]; empty for the default
+    /// Checks whether a user may access a path.
+    ///
+    /// @param revision the requested revision for [Wish#READ] and [Wish#RESTORE]; empty for the default revision
     /// @return the reason for the refusal in one line; empty if access is allowed
     public Optional<String> refusal(int user, Wish wish, RelativePath path, Optional<Revision> revision)
             throws IOException {
@@ -116,13 +120,13 @@ public final class FolderAccess implements AutoCloseable {
         return wish == Wish.RESTORE && refusal.isEmpty() ? visit.refusal(Wish.WRITE, asked) : refusal;
     }
 
-    /// The last changes of a path and its parent directories in the catalog. While they are the same, an earlier
-    /// access check remains valid.
+    /// Returns the revisions at which a path and its parent directories last changed in the catalog. An earlier
+    /// access check remains valid as long as this list is unchanged.
     public List<Revision> changes(RelativePath path) {
         return entries(path).stream().map(Entry::changed).toList();
     }
 
-    /// The catalog's entry for a path.
+    /// Returns the catalog entry for a path.
     public Optional<Entry> entry(RelativePath path) {
         return catalog.read(view -> view.find(path));
     }
@@ -131,7 +135,8 @@ public final class FolderAccess implements AutoCloseable {
         return catalog.read(view -> view.along(path));
     }
 
-    /// Checks the catalog's attributes too: a path on disk may have been renamed since, and lead to another file.
+    /// Checks the permissions that are stored in the catalog. The check on disk is not enough, because after a
+    /// rename the path on disk may lead to a different file.
     private Optional<String> agreedRefusal(int user, Wish wish, RelativePath path, List<Entry> entries) {
         boolean isThere = entries.size() == path.depth();
         String owner = "";
@@ -149,7 +154,8 @@ public final class FolderAccess implements AutoCloseable {
             } else if (i == (isThere ? entries.size() - 2 : entries.size() - 1)) {
                 needed |= wish == Wish.DELETE || (!isThere && wish == Wish.WRITE) ? LocalUsers.WRITE : 0;
             }
-            // An entry without a known owner is root's on one node, and on the others that of its directory.
+            // An entry without a recorded owner belongs to root on one node, and to the owner of its parent
+            // directory on the other nodes. Access is allowed if either ownership allows it.
             owner = agreed.owner().isEmpty() ? owner : agreed.owner();
             Attributes elsewhere = agreed.ownedBy(owner, agreed.group());
             if (!users.may(user, needed, agreed) && !users.may(user, needed, elsewhere)) {
@@ -168,7 +174,7 @@ public final class FolderAccess implements AutoCloseable {
         return refused(whole, agreed.owner().isEmpty() ? "root" : LocalUsers.shown(agreed.owner()), agreed.mode());
     }
 
-    /// The revision that is restored by default.
+    /// Returns the revision that is restored if the request does not name a revision.
     private Optional<Revision> previous(RelativePath path) {
         return catalog.walk(view -> view.versions(path).previous()).map(HistoryRecord::revision);
     }
@@ -185,15 +191,16 @@ public final class FolderAccess implements AutoCloseable {
                 : "/" + whole;
         return Optional.of(String.format(
                 Locale.ROOT,
-                "%s is %s's%s (%04o); %s",
+                "permission denied: %s belongs to %s%s (%04o); %s",
                 shown,
                 owner,
-                (mode & FOR_OTHERS) == 0 ? " alone" : "",
+                (mode & FOR_OTHERS) == 0 ? " and is private" : "",
                 mode & Attributes.MODE_MASK,
                 ADMINISTRATORS));
     }
 
-    /// Checks a path for a user who may search all its existing parent directories.
+    /// Checks access to one path. The caller has verified that the user may search all existing parent
+    /// directories.
     private final class Visit {
         private final int user;
         private final RelativePath path;
@@ -203,9 +210,9 @@ public final class FolderAccess implements AutoCloseable {
         private final List<Entry> entries;
         private final Optional<Entry> agreed;
 
-        /// @param whole the path from the root of the file system
-        /// @param above the innermost existing parent directory
-        /// @param now   the existing entry, or null
+        /// @param whole the path, relative to the root of the file system
+        /// @param above the innermost parent directory that exists
+        /// @param now the stat data of the path, or null if the path does not exist
         private Visit(int user, RelativePath path, RelativePath whole, RelativePath above, @Nullable Stamp now) {
             this.user = user;
             this.path = path;
@@ -231,10 +238,12 @@ public final class FolderAccess implements AutoCloseable {
                     };
         }
 
-        /// Only a regular file can be written. Anything else is replaced, as is a file that becomes a symlink, and
-        /// the directory decides about that: the mode of a symlink means nothing, see symlink(7).
+        /// Returns whether a write would replace the entry instead of modifying it. Only a regular file can be
+        /// modified. Symlinks and special files are replaced, and so is a file that becomes a symlink. The
+        /// permissions of the parent directory apply to a replacement, because the mode of a symlink has no
+        /// meaning; see symlink(7).
         ///
-        /// @param revision that is restored
+        /// @param revision the revision that is being restored, if any
         private boolean isReplaced(Optional<Revision> revision) {
             Optional<Content> restored = revision.flatMap(asked -> catalog.walk(view -> view.history(path, asked)))
                     .flatMap(HistoryRecord::state)
@@ -244,16 +253,17 @@ public final class FolderAccess implements AutoCloseable {
                     || (agreed.isPresent() && restored.orElse(null) instanceof Content.Symlink);
         }
 
-        private Optional<String> needs(int rights, RelativePath of, @Nullable Stamp entry) {
-            return entry == null || users.may(user, rights, entry) ? Optional.empty() : refused(of, entry);
+        private Optional<String> needs(int permissions, RelativePath of, @Nullable Stamp entry) {
+            return entry == null || users.may(user, permissions, entry) ? Optional.empty() : refused(of, entry);
         }
 
         private Optional<String> listing() {
             return now != null && now.kind() == Kind.DIRECTORY ? needs(LocalUsers.LIST, whole, now) : Optional.empty();
         }
 
-        /// An old revision needs both its own permissions and the current ones. A deleted file can only be read by
-        /// its owner, because the permissions of its former parent directories are unknown.
+        /// Checks read access. Access to an old revision must be allowed by both the old and the current
+        /// permissions. Only its owner may read a deleted file, because the permissions of its former parent
+        /// directories are unknown.
         private Optional<String> reading(Optional<Revision> revision) {
             Optional<String> today =
                     now == null || now.kind() == Kind.SYMLINK ? Optional.empty() : needs(LocalUsers.READ, whole, now);
@@ -290,7 +300,7 @@ public final class FolderAccess implements AutoCloseable {
                 if (now != null && now.owner() != user) {
                     return refused(whole, now);
                 }
-                // The entry is not placed yet.
+                // The entry is not on disk yet, so the sticky bit is checked against its owner in the catalog.
                 if (now == null
                         && agreed.isPresent()
                         && !isOwner(user, agreed.get().attributes())) {

@@ -13,7 +13,8 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds the obstacles to a requested change in this node's folder: ignore rules, special files and mount points.
+/// Finds anything in this node's folder that prevents a requested change: ignore rules, special files and mount
+/// points.
 public final class FolderObstacles implements LocalObstacles {
     private static final Set<Kind> REPLICATED = EnumSet.of(Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK);
 
@@ -33,14 +34,14 @@ public final class FolderObstacles implements LocalObstacles {
             if (here != null && !REPLICATED.contains(here.kind())) {
                 return Optional.of(path + " is a socket, pipe or device on this server: choose another name");
             }
-            // Commands write files such as .lockstepmarks, also if all hidden files are ignored.
+            // Commands must be able to write files such as .lockstepmarks, even if all hidden files are ignored.
             boolean isOwn = path.depth() == 1 && path.name().toString().startsWith(".lockstep");
             return rules().decide(path, isDirectory)
                     .filter(rule -> rule.isIgnored() && !isOwn)
                     .map(rule -> path + " is ignored by line " + rule.line() + " of " + IgnoreRules.FILE
                             + ": choose another name, or change that line");
         } catch (IOException unreadable) {
-            // The scan reports it, and placing waits.
+            // The scan reports the read error, and the file is not placed until the error is fixed.
             return Optional.empty();
         }
     }
@@ -58,7 +59,8 @@ public final class FolderObstacles implements LocalObstacles {
     @Override
     public Optional<String> toMoving(RelativePath path) {
         return MountedDisks.isTop(folder, path)
-                ? Optional.of(path + " is a place or a disk on this server: unmount it first, or move its entries")
+                ? Optional.of(path + " is a mount point on this server (a disk, or a directory added with lockstep"
+                        + " place): unmount it first, or move its contents instead")
                 : Optional.empty();
     }
 }

@@ -6,16 +6,16 @@ import dev.lockstep.disk.folder.RenameSupport;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Tries with real files whether a directory can be replicated. They are removed again.
+/// Tests whether a directory can be replicated, by creating temporary files in it and removing them again.
 public final class FolderTrial {
-    /// A name in the folder that is never replicated.
+    /// The name of the temporary file. This name is reserved and never replicated.
     public static final String FILE = FolderRoot.PROBE.toString();
 
     private FolderTrial() {}
 
-    /// Whether files can be replaced there without a gap.
+    /// Returns whether files in the folder can be replaced atomically, without being briefly missing.
     ///
-    /// @throws IOException if this process cannot write there
+    /// @throws IOException if this process cannot write to the folder
     public static boolean hasNoGap(Path folder) throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(folder)) {
             return RenameSupport.within(root) != RenameSupport.PLAIN;

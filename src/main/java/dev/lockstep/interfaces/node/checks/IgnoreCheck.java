@@ -25,17 +25,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder, and finds the lines
-/// without an effect in these files and in `.lockstepordered`. Any thread.
+/// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder. Also finds the lines
+/// that have no effect in these two files and in `.lockstepordered`. Thread-safe.
 public final class IgnoreCheck {
-    /// Time for which the list of problems is cached: a rule may match new files.
+    /// How long the list of problems is cached. The list has to expire, because a rule may start to match new
+    /// files.
     private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final Duration PATIENCE = Duration.ofMillis(200);
 
     private final FolderRoot folder;
     private final Catalog catalog;
-    /// By the name of the file. Guarded by this object.
+    /// The cached result for each rule file, by file name. Guarded by `this`.
     private final Map<Name, Checked> checked = new HashMap<>();
 
     private record Checked(Bytes text, long nanos, List<String> problems) {}
@@ -45,16 +46,17 @@ public final class IgnoreCheck {
         this.catalog = catalog;
     }
 
-    /// Whether a path is ignored, and by which rule.
+    /// Describes whether a path is ignored, and by which rule.
     ///
-    /// @param ignored    false also if a matching rule was added after the path was replicated
-    /// @param line       number of the rule's line, from 1; null if no rule matches
-    /// @param rule       its text; may be an exception (`!`)
-    /// @param replicated whether the cluster has the path
-    /// @param generated  the rule by which the file gets no conflict copies; null if it gets them
-    /// @param problems   lines of `.lockstepignore` that have no effect, with the reason
-    /// @param generatedProblems the same for `.lockstepgenerated`
-    /// @param orderedProblems   the same for `.lockstepordered`
+    /// @param ignored whether the path is ignored; false if it was replicated before a matching rule was added
+    /// @param line the line number of the matching rule, starting at 1; null if no rule matches
+    /// @param rule the text of the matching rule, which may be a negation (`!`)
+    /// @param replicated whether the path is in the catalog
+    /// @param generated the rule that marks the file as generated, so that it gets no conflict copies; null if
+    ///     the file gets conflict copies
+    /// @param problems the lines of `.lockstepignore` that have no effect, each with the reason
+    /// @param generatedProblems the lines of `.lockstepgenerated` that have no effect, each with the reason
+    /// @param orderedProblems the lines of `.lockstepordered` that have no effect, each with the reason
     public record Ruling(
             String path,
             boolean ignored,
@@ -68,11 +70,11 @@ public final class IgnoreCheck {
         public Ruling {
             problems = List.copyOf(problems);
             generatedProblems = List.copyOf(generatedProblems);
-            // A node of version 1.0 does not send the field.
+            // A node of version 1.0 does not send this field.
             orderedProblems = List.copyOf(Objects.requireNonNullElse(orderedProblems, List.of()));
         }
 
-        /// The problems of all three files, each after the name of its file.
+        /// Returns the problems of all three rule files, each prefixed with the name of its file.
         public List<String> allProblems() {
             return Stream.of(
                             problems.stream().map(problem -> IgnoreRules.FILE + ": " + problem),
@@ -122,7 +124,7 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Appends the problems of all three files to other ones.
+    /// Returns the given problems, followed by the problems of all three rule files.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
         for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE)) {
@@ -131,7 +133,7 @@ public final class IgnoreCheck {
         return all;
     }
 
-    /// Invalid lines, and rules that match nothing although they look right.
+    /// Returns the invalid lines of a rule file, and the rules that look correct but match nothing.
     private synchronized List<String> problems(Name file) {
         long now = System.nanoTime();
         Checked known = checked.getOrDefault(file, new Checked(Bytes.EMPTY, now, List.of()));
@@ -147,7 +149,7 @@ public final class IgnoreCheck {
                 checked.put(file, known);
             }
         } catch (IOException unreadable) {
-            // The scan reports an unreadable file. Keep the previous problems.
+            // The scan reports that the file is unreadable, so this method only keeps the previous problems.
         }
         return known.problems();
     }

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Whether this process may take leases, by which it finds the files that programs have open for writing. The kernel
-/// grants one to the file's owner, and to a process with `CAP_LEASE` in the first user namespace; to nobody while
-/// `fs.leases-enable` is 0. See fcntl(2) and user_namespaces(7).
+/// Checks whether this process may take file leases, which the node uses to detect files that are open for
+/// writing.
 ///
-/// @param proc mount point of procfs
+/// The kernel grants a lease to the owner of the file, and to a process with `CAP_LEASE` in the initial user
+/// namespace. It grants no leases while `fs.leases-enable` is 0. See fcntl(2) and user_namespaces(7).
+///
+/// @param proc the mount point of procfs
 public record LeaseRight(Path proc) {
     private static final long CAP_CHOWN = 1L;
     private static final long CAP_DAC_OVERRIDE = 1L << 1;
@@ -22,13 +24,15 @@ public record LeaseRight(Path proc) {
     private static final int FILE_SYSTEM_USER = 3;
     private static final int SAMPLED_MAX = 1_000;
     private static final String RISK =
-            "writes to an open file can be lost from a minute after another server has replaced it: ";
+            "writes to an open file can be lost if another server replaced the file over a minute earlier: ";
 
-    /// The risk, its cause and the remedy in one line. Empty if the node has the right, if that is unknown, or if it
-    /// needs none: an ordinary user's node whose folder has only that user's files.
+    /// Returns a one-line warning with the risk, its cause and the remedy if the node cannot take leases. Returns
+    /// empty if the node can take leases, or if the check is inconclusive. Also returns empty if the node runs as
+    /// an ordinary user who owns all files in the folder, because the owner needs no capability.
     public Optional<String> lack(Path folder) {
         if (words("sys/fs/leases-enable", "").equals(List.of("0"))) {
-            return Optional.of(RISK + "leases are switched off; sysctl -w fs.leases-enable=1, and restart the node");
+            return Optional.of(
+                    RISK + "file leases are disabled; run sysctl -w fs.leases-enable=1, and restart the node");
         }
         List<String> effective = words("self/status", "CapEff:");
         List<String> users = words("self/status", "Uid:");
@@ -47,13 +51,14 @@ public record LeaseRight(Path proc) {
         }
         return Optional.of(RISK
                 + (isInFirstNamespace
-                        ? "the node lacks CAP_LEASE for other users' files; give its container --cap-add LEASE, or its"
-                                + " unit AmbientCapabilities=CAP_LEASE"
-                        : "in a user namespace CAP_LEASE does not count for other users' files; run the node outside"
-                                + " of it, in a container with --userns=host --cap-add LEASE"));
+                        ? "the node needs CAP_LEASE for other users' files; start its container with --cap-add LEASE,"
+                                + " or set AmbientCapabilities=CAP_LEASE in its systemd unit"
+                        : "in a user namespace, CAP_LEASE does not apply to other users' files; run the node outside"
+                                + " the namespace, or start its container with --userns=host --cap-add LEASE"));
     }
 
-    /// The words after the prefix, in the first line that has it; empty if unknown.
+    /// Returns the words after the prefix in the first line of a procfs file that starts with the prefix. Returns
+    /// an empty list if there is no such line or the file cannot be read.
     private List<String> words(String file, String prefix) {
         try (Stream<String> lines = Files.lines(proc.resolve(file))) {
             return lines.filter(line -> line.startsWith(prefix))
@@ -65,7 +70,8 @@ public record LeaseRight(Path proc) {
         }
     }
 
-    /// Judges by the first entries of the folder, up to the first directory that cannot be read.
+    /// Returns whether the folder contains a file of another user. Only samples the first entries of the folder,
+    /// and stops at the first unreadable directory.
     private static boolean hasOtherOwner(Path folder, int user) {
         try (Stream<Path> entries = Files.walk(folder.toRealPath())) {
             return entries.limit(SAMPLED_MAX).anyMatch(entry -> isFileOfOther(entry, user));

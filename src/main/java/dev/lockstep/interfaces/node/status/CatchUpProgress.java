@@ -6,15 +6,16 @@ import java.util.Deque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Derives the progress of catching up from the totals of catalog and folder, and estimates the remaining time by a
-/// moving average. Thread-safe.
+/// Computes the progress of a node that is catching up, from the totals of the catalog and of the folder.
+/// Estimates the remaining time with a moving average. Thread-safe.
 public final class CatchUpProgress {
-    /// The estimate counts the placing of a file like the transfer of so many bytes.
+    /// For the time estimate, placing one file costs as much as transferring this number of bytes.
     private static final long FILE_COST_BYTES = 32 << 10;
 
     private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /// With at most one sample a second, this also bounds their number.
+    /// The window of the moving average. It also limits the number of samples, because at most one is taken per
+    /// second.
     private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier clock;
@@ -32,7 +33,8 @@ public final class CatchUpProgress {
         this.clock = clock;
     }
 
-    /// @param toPlace known entries whose revision is not in the folder; the totals do not show outdated files
+    /// @param toPlace the number of known entries whose current revision is not in the folder yet; it is needed
+    ///     because the totals do not reveal outdated files
     public synchronized CatchUpStatus of(Totals catalog, Totals folder, long toPlace) {
         Totals done = new Totals(
                 Math.clamp(catalog.files() - toPlace, 0, Math.min(folder.files(), catalog.files())),
@@ -43,7 +45,7 @@ public final class CatchUpProgress {
 
     private @Nullable Long secondsLeft(long done, long total) {
         long nowNanos = clock.getAsLong();
-        // The average starts with the first progress, not with the wait for the log or a snapshot.
+        // The average starts at the first progress, so that it excludes the wait for the log or for a snapshot.
         if (samples.size() == 1 && samples.getFirst().cost() >= done) {
             samples.clear();
         }

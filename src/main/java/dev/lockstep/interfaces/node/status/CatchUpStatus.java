@@ -4,16 +4,17 @@ import org.jspecify.annotations.Nullable;
 
 /// The progress of a node that is catching up. The totals grow while the node is still reading the log.
 ///
-/// @param files       files, directories and links in the folder, at most `filesTotal`
-/// @param bytes       size of these files and of the parts of others that have arrived, at most `bytesTotal`
-/// @param secondsLeft estimated from the recent rate; null if there is no estimate
+/// @param files the number of files, directories and symlinks in the folder, at most `filesTotal`
+/// @param bytes the size of the files in the folder plus the received parts of other files, at most `bytesTotal`
+/// @param secondsLeft the remaining time, estimated from the recent rate; null if there is no estimate
 public record CatchUpStatus(
         long files,
         long filesTotal,
         long bytes,
         long bytesTotal,
         @Nullable Long secondsLeft) {
-    /// Whether the totals show that files are missing. If not, the node is waiting for the log, or is comparing.
+    /// Returns whether the totals show that files are missing. If no files are missing, the node is waiting for
+    /// the log or is comparing the folder with the catalog.
     public boolean isIncomplete() {
         return files < filesTotal || bytes < bytesTotal;
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The stages that a file's last edits have passed, on all members that answer.
+/// Collects the stages that the latest edits of a file have passed, from all members that respond.
 public final class EditTrace {
     public static final String TRACE = "verify.trace";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -34,12 +34,13 @@ public final class EditTrace {
 
     /// One stage of one edit.
     ///
-    /// @param stage      see [StageTime]
-    /// @param ended      milliseconds since 1970, by the clock of the node that answers the request
-    /// @param tookMillis duration of the stage
+    /// @param stage the name of the stage; see [StageTime]
+    /// @param ended when the stage ended, in milliseconds since 1970 by the clock of the node that collects the
+    ///     trace
+    /// @param tookMillis the duration of the stage
     public record TracedStage(String node, String stage, long ended, double tookMillis) {}
 
-    /// Ordered by the time at which the stages ended.
+    /// Returns the stages of a file's latest edits, sorted by the time at which each stage ended.
     public List<TracedStage> of(RelativePath path) throws InterruptedException {
         Map<NodeId, Bytes> answers = questions.answers(TRACE, path.toBytes(), TIMEOUT);
         answers.put(self, answer(path.toBytes()));
@@ -57,7 +58,8 @@ public final class EditTrace {
         return found.stream().map(Ago::passed).toList();
     }
 
-    /// Answers the request [#TRACE] of a peer. Contains ages instead of times, because clocks differ.
+    /// Answers a peer's [#TRACE] request. The answer contains ages instead of timestamps, because the clocks of
+    /// the nodes may differ.
     public Bytes answer(Bytes path) {
         List<StageTimes.Passed> passed = replica.trace(RelativePath.of(path)).join();
         return Bytes.utf8(passed.stream()

@@ -6,10 +6,11 @@ import dev.lockstep.history.retention.HistoryReach;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How far back the history of a node reaches, as the API returns it. [HistoryReach] explains the times.
+/// How far back the history of a node reaches, as the API returns it. [HistoryReach] explains the timestamps.
 ///
-/// @param prunedEarlyBy the name of a [HistoryLimit]; null if no last version was pruned before its age
-/// @param erasing       the members that have not finished an erasure
+/// @param prunedEarlyBy the name of the [HistoryLimit] that caused the last version of a file to be pruned before
+///     it reached the age limit; null if this has not happened
+/// @param erasing the members that have not finished an erasure
 public record HistoryStatus(
         long completeSince, long deletedSince, @Nullable String prunedEarlyBy, List<String> erasing) {
     public HistoryStatus {

@@ -2,15 +2,15 @@ package dev.lockstep.interfaces.node.status;
 
 import dev.lockstep.history.retention.HolderCount;
 
-/// The contents that this node lacks and too few servers hold.
+/// Counts the file contents that this node does not have and that are stored on too few servers.
 ///
-/// @param tooFew     current and old contents with fewer holders than a majority of the servers. Each counts on one
-///     server only
-/// @param isLasting  whether `tooFew` has not fallen for a minute
-/// @param isCounting whether the count since the start, or since the last change of members, is not complete
-/// @param none       files that no voter holds
+/// @param tooFew the number of current and old file contents that are stored on fewer than a majority of the
+///     servers; only one server counts each content
+/// @param isLasting whether `tooFew` has not decreased for a minute
+/// @param isCounting whether the count is still in progress after a start of the node or a membership change
+/// @param none the number of files whose content is not stored on any voter
 public record HolderStatus(long tooFew, boolean isLasting, boolean isCounting, long none) {
-    /// A witness counts nothing.
+    /// The status of a witness, which does not count file contents.
     public static final HolderStatus OF_WITNESS = new HolderStatus(0, false, false, 0);
 
     public static HolderStatus of(HolderCount count) {

@@ -7,12 +7,13 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 
-/// A place whose directory is not the one that the node finds in its folder, so it is not replicated.
+/// A directory that was added with `lockstep place` but is not replicated, because it is not the directory that
+/// is mounted in the folder.
 ///
-/// @param directory where programs use the files
-/// @param reason    to show to the user
+/// @param directory the path at which applications use the files
+/// @param reason the explanation for the user
 public record LoosePlace(String directory, String reason) {
-    /// Compares each place of a folder with its mount point, as this process finds them.
+    /// Compares each added directory with its mount point in the folder, and returns the directories that differ.
     public static List<LoosePlace> of(List<Places.Mount> places) {
         return places.stream()
                 .flatMap(place -> reason(place)
@@ -28,12 +29,13 @@ public record LoosePlace(String directory, String reason) {
             }
         } catch (NoSuchFileException missing) {
             if (Files.notExists(place.directory())) {
-                return Optional.of("it was deleted or renamed");
+                return Optional.of("the directory was deleted or renamed");
             }
         } catch (IOException unknown) {
-            // A node without privileges may not enter the directories above it.
+            // An unprivileged node may not be allowed to enter the parent directories, so it cannot compare the
+            // paths.
             return Optional.empty();
         }
-        return Optional.of("it was made anew, or is not mounted at " + place.point());
+        return Optional.of("the directory was recreated, or is not mounted at " + place.point());
     }
 }

@@ -9,37 +9,40 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a node, as the API returns it.
 ///
-/// @param commit          that the program was built from; null if unknown
-/// @param startedMillis   since 1970
-/// @param leader          node id; null if unknown
-/// @param placedIndex     every commit up to this log index has been placed in the folder
-/// @param pending         number of changes in this folder that are not committed yet
-/// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
-/// @param noRoom          files that are not committed because they do not fit on a majority
-/// @param changing        files that are not committed because they change faster than they can be read
-/// @param ownersUnset     users and groups that should own entries but cannot be set, in one line; else empty
-/// @param places          of this folder on this server
-/// @param loosePlaces     those that are not replicated
-/// @param noLeases        why the node cannot find out that programs have files open, and the remedy; else null
-/// @param misfits         members whose version of Lockstep is incompatible with this one, a sentence for each
-/// @param conflicts       number of conflict copies in the catalog
-/// @param watch           `ok` or `degraded`
-/// @param watchReason     reason why the watch is degraded
-/// @param deletionsHalted reason why deletions are halted; null if they are proposed
-/// @param waiting         some of the pending changes that are held back, with the reason
-/// @param olderFolder     whether that is because the folder was restored to an older state; then all changes wait
-/// @param missing         number of missing entries, if deletions are halted because of them; else 0
-/// @param placedEntries   number of entries placed since the start
-/// @param fileBytes       total size of all files in the catalog
-/// @param diskBytes       size of the folder's file system; -1 if unknown
-/// @param freeBytes       free space on the folder's file system; -1 if unknown
-/// @param historyBytes    size of the history on this node
-/// @param undone          changes in this folder that the node has undone
-/// @param receiving       large or slow contents that this node is receiving
-/// @param inSync          whether folder, folder index and catalog agree at `placedIndex` and no change is being
-///     processed
-/// @param catchingUp      null once the folder has the files that were committed when the node started
-/// @param selfCheck       results of the checks that the node makes by itself
+/// @param commit the Git commit that the program was built from; null if unknown
+/// @param startedMillis when the node started, in milliseconds since 1970
+/// @param leader the node id of the leader; null if unknown
+/// @param placedIndex the log index up to which every commit has been placed in the folder
+/// @param pending the number of changes in this folder that are not committed yet
+/// @param isFindingMore whether changed directories still have to be scanned, so that `pending` is too low
+/// @param noRoom the files that are not committed because too few nodes have enough free space for a majority
+/// @param changing the files that are not committed because they change faster than they can be read
+/// @param ownersUnset one line with the users and groups that this node cannot set as owners; empty if there are
+///     none
+/// @param places the directories on this server that were added to the folder with `lockstep place`
+/// @param loosePlaces the directories in `places` that are not being replicated
+/// @param noLeases why the node cannot detect open files, and the remedy; null if it can detect them
+/// @param misfits one sentence for each member whose version of Lockstep is incompatible with this node's version
+/// @param conflicts the number of conflict copies in the catalog
+/// @param watch the state of the file watch: `ok` or `degraded`
+/// @param watchReason the reason why the file watch is degraded
+/// @param deletionsHalted the reason why deletions are halted; null if deletions are proposed normally
+/// @param waiting some of the pending changes that are held back, each with the reason
+/// @param olderFolder whether deletions are halted because the folder was restored to an older state; in that
+///     case all local changes are held back
+/// @param missing the number of missing entries if they caused deletions to be halted; otherwise 0
+/// @param placedEntries the number of entries that were placed since the node started
+/// @param fileBytes the total size of all files in the catalog
+/// @param diskBytes the size of the folder's file system; -1 if unknown
+/// @param freeBytes the free space on the folder's file system; -1 if unknown
+/// @param historyBytes the size of the history on this node
+/// @param undone the local changes that this node has reverted
+/// @param receiving the large or slow file transfers that this node is receiving
+/// @param inSync whether the folder, the folder index and the catalog agree at `placedIndex`, and no change is
+///     being processed
+/// @param catchingUp the progress of catching up; null once the folder contains the files that were committed
+///     when the node started
+/// @param selfCheck the results of the node's periodic self-check
 public record NodeStatus(
         String node,
         String version,
@@ -105,14 +108,15 @@ public record NodeStatus(
         peers = List.copyOf(peers);
     }
 
-    /// Whether a disk is nearly full: less than 1 GiB is free, or less than a twentieth of a small disk.
+    /// Returns whether a disk is nearly full. The threshold for its free space is 1 GiB or 5 % of its size,
+    /// whichever is smaller.
     public static boolean isNearlyFull(long diskBytes, long freeBytes) {
         return diskBytes > 0 && freeBytes < Math.min(1L << 30, diskBytes / 20);
     }
 
-    /// A content that this node is receiving.
+    /// A file that this node is receiving.
     ///
-    /// @param path null if the sender did not name it
+    /// @param path the path of the file; null if the sender did not provide it
     /// @param from the sending node
     public record Incoming(
             String digest,
@@ -132,10 +136,10 @@ public record NodeStatus(
         }
     }
 
-    /// Another member, as this node sees it. Only the leader knows the numbers; on other nodes they are -1.
+    /// Another member, as this node sees it. Only the leader knows the three numbers; other nodes report -1.
     ///
-    /// @param matchIndex   highest log index that the member is known to have
-    /// @param lag          number of commits that it lacks
-    /// @param silentMillis time since its last answer to the leader
+    /// @param matchIndex the highest log index that the member is known to have
+    /// @param lag the number of commits that the member is missing
+    /// @param silentMillis the time since the member last responded to the leader
     public record PeerStatus(String node, String address, long matchIndex, long lag, long silentMillis) {}
 }

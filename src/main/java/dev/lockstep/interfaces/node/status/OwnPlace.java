@@ -2,10 +2,10 @@ package dev.lockstep.interfaces.node.status;
 
 import dev.lockstep.disk.state.Places;
 
-/// A directory of this server that is mounted into the folder.
+/// A directory on this server that `lockstep place` has mounted into the folder.
 ///
-/// @param directory where programs use the files
-/// @param name      at the top of the folder
+/// @param directory the path at which applications use the files
+/// @param name the name of the mount point in the root of the folder
 public record OwnPlace(String directory, String name) {
     public static OwnPlace of(Places.Mount mount) {
         return new OwnPlace(

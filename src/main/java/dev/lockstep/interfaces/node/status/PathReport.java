@@ -22,7 +22,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Answers "why is my file not there?" with one line for each member that has the folder.
+/// Reports the replication state of one path, with one line for each member that has the folder. The report
+/// answers the question "why is my file not there?".
 public final class PathReport {
     public static final String STATE = "verify.state";
 
@@ -35,14 +36,15 @@ public final class PathReport {
     private final PeerQuestions peers;
     private final Surroundings node;
 
-    /// The facts that other parts of this node have.
+    /// The information that the report needs from other components of this node.
     public record Surroundings(IgnoreCheck rules, BooleanSupplier hasMajority, Supplier<List<Receiving>> receiving) {}
 
     /// The state of a path on one server.
     ///
-    /// @param state  one of the words of [State]
-    /// @param cause  may name other files and programs; empty if the state says it all
-    /// @param advice the remedy; empty if none is needed
+    /// @param state the word for one of the values of [State]
+    /// @param cause the explanation, which may name other files and programs; empty if the state needs no
+    ///     explanation
+    /// @param advice the remedy; empty if no action is needed
     public record OnServer(String node, String state, String cause, String advice) {
         public String line() {
             return node + ": " + state + (cause.isEmpty() ? "" : ": " + cause) + "."
@@ -50,7 +52,7 @@ public final class PathReport {
         }
     }
 
-    /// The words that scripts may match.
+    /// The states of a path. Scripts may match their words, so the words must not change.
     private enum State {
         THERE("there"),
         ABSENT("not there"),
@@ -68,13 +70,13 @@ public final class PathReport {
         }
     }
 
-    /// The answer of one server, which does not know about the others.
+    /// The answer of one server, before it is compared with the answers of the other servers.
     private record Own(State state, long logIndex, String cause, String advice) {
         private Bytes encode() {
             return Bytes.utf8(String.join("\n", state.name(), Long.toString(logIndex), advice, cause));
         }
 
-        /// A later version may have more states.
+        /// Decodes an answer. A state that only a later version knows is decoded as `UNKNOWN`.
         private static Own decode(Bytes answer) {
             List<String> lines = List.of(answer.toUtf8().split("\n", 4));
             State state = Stream.of(State.values())
@@ -93,9 +95,9 @@ public final class PathReport {
         this.node = node;
     }
 
-    /// Sorted by the name of the server.
+    /// Returns the state of a path on each server, sorted by server name.
     ///
-    /// @param path not the root
+    /// @param path any path except the root of the folder
     public List<OnServer> of(RelativePath path) throws IOException, InterruptedException {
         Map<NodeId, Own> answers = new TreeMap<>();
         Own silent = new Own(
@@ -114,7 +116,8 @@ public final class PathReport {
                 .toList();
     }
 
-    /// A server that has all it knows of may still lack a change.
+    /// Corrects the answer of one server by using the answers of all servers. A server that considers itself up
+    /// to date may still be missing a change that another server knows about.
     private static Own besideOthers(Own own, Map<NodeId, Own> all) {
         if (own.state() != State.THERE && own.state() != State.ABSENT) {
             return own;
@@ -134,11 +137,11 @@ public final class PathReport {
                         lacking,
                         own.logIndex(),
                         "the servers have not all received the same commits yet",
-                        "If this lasts, see lockstep status.")
+                        "If this persists, see lockstep status.")
                 : own;
     }
 
-    /// Answers the request [#STATE] of a peer.
+    /// Answers a peer's [#STATE] request.
     public Bytes answer(Bytes path) throws IOException {
         return own(RelativePath.of(path)).encode();
     }
@@ -159,24 +162,24 @@ public final class PathReport {
                         : new Own(
                                 State.UNCOMMITTED,
                                 index,
-                                "the node has not scanned it yet",
-                                "lockstep sync --scan finds it now.");
+                                "the node has not scanned this path yet",
+                                "Run lockstep sync --scan to scan it now.");
             case NOT_REPLICATED -> new Own(State.UNSUPPORTED, index, cause, "See docs/different.md.");
             case OPEN ->
                 new Own(
                         State.UNCOMMITTED,
                         index,
                         cause,
-                        "Close it there, or send its present state with lockstep sync.");
+                        "Close the file on that server, or replicate its current content with lockstep sync.");
             case UNCOMMITTED ->
                 node.hasMajority().getAsBoolean()
                         ? new Own(State.UNCOMMITTED, index, cause, "")
                         : new Own(
                                 State.UNCOMMITTED,
                                 index,
-                                "no majority of the servers answers",
+                                "a majority of the servers cannot be reached",
                                 "Start the other servers, or repair the network; see lockstep status.");
-            case BLOCKED -> new Own(State.UNCOMMITTED, index, cause, "lockstep status on that server says what to do.");
+            case BLOCKED -> new Own(State.UNCOMMITTED, index, cause, "Run lockstep status on that server for advice.");
             case UNPLACED -> new Own(State.UNPLACED, index, cause + progress(path), "");
             case UNPLACEABLE ->
                 new Own(
@@ -184,12 +187,12 @@ public final class PathReport {
                         index,
                         cause,
                         found.openFile().isPresent()
-                                ? "Close it there."
-                                : "Remove the cause there; the node tries again by itself.");
+                                ? "Close the file on that server."
+                                : "Fix the cause on that server; the node retries automatically.");
         };
     }
 
-    /// A rule counts only on a server that has the file.
+    /// Checks whether the path is ignored. An ignore rule is reported only by a server that has the file on disk.
     private Optional<Own> ignored(RelativePath path) throws IOException {
         return stamp(path).isEmpty()
                 ? Optional.empty()
@@ -199,7 +202,7 @@ public final class PathReport {
                                 State.IGNORED,
                                 0,
                                 "line " + ruling.line() + " of " + IgnoreRules.FILE + " matches it: " + ruling.rule(),
-                                "Change that line to replicate it."));
+                                "Change that line to replicate the path."));
     }
 
     private String programs(Optional<RelativePath> openFile) {
@@ -210,7 +213,7 @@ public final class PathReport {
             List<String> programs = file.writingPrograms();
             return programs.isEmpty() ? "" : ", in " + String.join(" and ", programs);
         } catch (IOException unknown) {
-            // The names are only an explanation.
+            // The program names are optional details, so the report is returned without them.
             return "";
         }
     }
@@ -229,7 +232,7 @@ public final class PathReport {
         try {
             return Optional.ofNullable(folder.stat(path));
         } catch (IOException unreadable) {
-            // The scan lists the directory above.
+            // An unreadable path is treated as absent. The scan reports the parent directory that cannot be read.
             return Optional.empty();
         }
     }

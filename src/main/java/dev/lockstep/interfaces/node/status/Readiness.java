@@ -3,11 +3,13 @@ package dev.lockstep.interfaces.node.status;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// Whether a load balancer should send visitors to this server. Thread-safe.
+/// Decides whether a load balancer should send requests to this server. Thread-safe.
 public final class Readiness {
-    /// Longer than an election. Without it all servers would be taken out whenever the leader ends.
+    /// How long a server remains ready without a leader. This is longer than an election, so that the load
+    /// balancer does not remove all servers whenever the leader stops.
     private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
-    /// So long a server that starts waits for the other one, which may have newer files.
+    /// How long a starting server in a cluster of two voters waits for the other voter, which may have newer
+    /// files.
     private static final long START_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final LongSupplier clock;
@@ -20,8 +22,9 @@ public final class Readiness {
         this.agreedNanos = startedNanos - ELECTION_NANOS;
     }
 
-    /// @param hasCaughtUp see `FolderCatchUp`
-    /// @param isOneOfTwo  voters: then nothing can be agreed without this server, so it misses no commit
+    /// @param hasCaughtUp whether the folder has caught up; see `FolderCatchUp`
+    /// @param isOneOfTwo whether this server is one of exactly two voters; nothing can then be committed without
+    ///     this server, so it cannot miss a commit
     public boolean isReady(boolean hasCaughtUp, boolean hasLeader, boolean isOneOfTwo) {
         long nowNanos = clock.getAsLong();
         if (!hasCaughtUp) {

@@ -3,11 +3,11 @@ package dev.lockstep.interfaces.node.status;
 import dev.lockstep.replication.replica.core.StageTimes;
 import java.util.List;
 
-/// Durations of one stage of all edits on this node since its start, as a histogram.
+/// A histogram of how long one stage took, for all edits on this node since it started.
 ///
-/// @param stage       `read`, `agreed` or `placed`
-/// @param upToSeconds upper bound of each bucket, infinity last
-/// @param counts      number of edits in each bucket
+/// @param stage the name of the stage: `read`, `agreed` or `placed`
+/// @param upToSeconds the upper bound of each bucket; the last bound is infinity
+/// @param counts the number of edits in each bucket
 public record StageTime(String stage, List<Double> upToSeconds, List<Long> counts, double sumSeconds) {
     public static StageTime of(StageTimes.Times times) {
         return new StageTime(times.stage(), times.upToSeconds(), times.counts(), times.sumSeconds());

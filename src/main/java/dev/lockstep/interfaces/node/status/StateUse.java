@@ -13,20 +13,21 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 
-/// The size of one part of a node's state directory.
+/// The disk usage of one part of a node's state directory.
 ///
-/// @param bytes the sum of the file sizes, holes included
-/// @param bound the limit of this part, for people
+/// @param bytes the sum of the file sizes, including the holes in sparse files
+/// @param bound a description for the user of what limits the size of this part
 public record StateUse(String part, long files, long bytes, String bound) {
     private static final List<Map.Entry<String, String>> PARTS = List.of(
-            Map.entry("history", "old versions; history-bytes, history-age and history-count limit them"),
-            Map.entry("staged", "files on their way; others move to the history within an hour"),
-            Map.entry("undone", "copies of undone changes; only people and undone-age delete them"),
-            Map.entry("raft", "the log; it is cut at each snapshot"),
+            Map.entry("history", "old versions; limited by history-bytes, history-age and history-count"),
+            Map.entry("staged", "files being transferred; unused ones move to the history within an hour"),
+            Map.entry("undone", "copies of reverted changes; kept until you delete them or set undone-age"),
+            Map.entry("raft", "the Raft log; truncated at each snapshot"),
             Map.entry("catalog", "grows with the number of entries and versions"),
             Map.entry("index", "grows with the number of entries"));
 
-    /// Reads the size of every file, so it may take seconds. The largest part comes first.
+    /// Measures all parts, and returns the largest part first. Reads the size of every file, which may take
+    /// seconds.
     public static List<StateUse> of(Path state, Path folder) throws IOException {
         List<StateUse> uses = new ArrayList<>();
         for (Map.Entry<String, String> part : PARTS) {
@@ -47,7 +48,7 @@ public record StateUse(String part, long files, long bytes, String bound) {
                 return FileVisitResult.CONTINUE;
             }
 
-            // The node removes files meanwhile, and not every part exists.
+            // The node may remove files during the walk, and some parts may not exist, so failures are ignored.
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException gone) {
                 return FileVisitResult.CONTINUE;

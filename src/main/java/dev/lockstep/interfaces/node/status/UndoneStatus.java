@@ -2,15 +2,16 @@ package dev.lockstep.interfaces.node.status;
 
 import org.jspecify.annotations.Nullable;
 
-/// The changes that this node has undone, and the copies that it keeps of them.
+/// The local changes that this node has reverted, and the copies that it keeps of the changed files.
 ///
-/// @param changes     since the start, also those without a copy, such as deletions
-/// @param lastWritten the last file among them that a program has written; null if there is none
-/// @param files       the number of copies, also of earlier runs
-/// @param bytes       their size
-/// @param unsent      versions whose lines are not in the history yet
-/// @param isLarge     whether the copies have passed `UndoneKeeper.BYTES_MAX` or `UndoneKeeper.FILES_MAX`
-/// @param directory   of the copies
+/// @param changes the number of changes that were reverted since the node started, including changes that leave
+///     no copy, such as deletions
+/// @param lastWritten the most recent reverted file that a program had written; null if there is none
+/// @param files the number of copies, including copies from earlier runs
+/// @param bytes the total size of the copies
+/// @param unsent the number of reverted versions that are not recorded in the history yet
+/// @param isLarge whether the copies exceed `UndoneKeeper.BYTES_MAX` or `UndoneKeeper.FILES_MAX`
+/// @param directory the directory that contains the copies
 public record UndoneStatus(
         long changes,
         @Nullable String lastWritten,

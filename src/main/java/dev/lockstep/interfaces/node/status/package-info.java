@@ -1,4 +1,5 @@
-/// The records in which a node reports its status through the API.
+/// Builds the status reports of a node. In: the state of the replica, the history and the transfers, and answers
+/// from peers. Out: the records that the API returns, and the decision whether the node is ready.
 ///
 /// May use `folder`, `folder.metadata`, `ignore`, `members`, `node.checks`, `replica`, `replica.core`,
 /// `retention`, `state`, `transfer` and `verify`.

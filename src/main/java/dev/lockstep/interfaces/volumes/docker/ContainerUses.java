@@ -16,23 +16,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Keeps the uses of this machine equal to its containers.
+/// Keeps the recorded volume uses of this machine consistent with the containers that are running on it.
 ///
-/// Counting the engine's calls is not enough: it names no container, repeats an id for `docker cp`, and never unmounts
-/// after it was killed. So a mount call only makes a provisional use. Once a container has the directory mounted, a
-/// use of that container replaces it, and lasts as long as the container. Nothing here waits for the node. Thread-safe.
+/// Counting the calls of the Docker engine is not enough. The calls do not name the container, `docker cp` reuses
+/// a mount id, and an engine that was killed never unmounts. A mount call therefore creates only a provisional
+/// use. Once a container has mounted the directory, a use for that container replaces the provisional use and
+/// lasts as long as the container. No method of this class waits for the node. Thread-safe.
 final class ContainerUses {
     private static final String CONTAINER = "container-";
-    /// The time from a mount to the start of its container, on a busy machine.
+    /// The longest expected time between a mount call and the start of its container on a busy machine.
     private static final Duration START_MAX = Duration.ofSeconds(10);
 
     private final Mounts mounts;
     private final RunningContainers containers;
     private final Supplier<Optional<Path>> folder;
-    /// The ids of mount calls that have no answer yet. Guarded by `this`.
+    /// The ids of the mount calls that have not been answered yet. Guarded by `this`.
     private final Set<String> unanswered = new HashSet<>();
 
-    /// The uses of containers that have not replaced a provisional one yet. Guarded by `this`.
+    /// The uses of running containers that have not replaced a provisional use yet. Guarded by `this`.
     private final Set<Held> unmatched = new HashSet<>();
 
     private final AtomicBoolean hasChanged = new AtomicBoolean();
@@ -44,7 +45,8 @@ final class ContainerUses {
         this.folder = folder;
     }
 
-    /// Until [#endMount], no container takes the place of this call's use.
+    /// Marks a mount call as in progress. Until [#endMount] is called, no container replaces the use of this
+    /// call.
     synchronized void beginMount(String id) {
         unanswered.add(id);
     }
@@ -60,7 +62,8 @@ final class ContainerUses {
         release(name, id);
     }
 
-    /// Ends the provisional uses for which the engine will start no container.
+    /// Releases the provisional uses of the selected volumes, because the engine will not start containers for
+    /// them.
     synchronized void abandon(Predicate<VolumeName> volumes) throws IOException {
         compare();
         for (Held use : provisional()) {
@@ -75,12 +78,13 @@ final class ContainerUses {
                 && !provisional().isEmpty();
     }
 
-    /// Whether a use may have begun or ended since the last call.
+    /// Returns whether a use may have been added or released since the last call of this method.
     boolean takeChange() {
         return hasChanged.getAndSet(false);
     }
 
-    /// Anti-entropy: adds a use for each container that has none, and ends those of containers that have ended.
+    /// Anti-entropy: adds a use for each running container that has none, and releases the uses of containers
+    /// that have stopped.
     synchronized void compare() throws IOException {
         Optional<Path> top = folder.get().filter(Files::isDirectory);
         if (top.isEmpty()) {
@@ -125,8 +129,9 @@ final class ContainerUses {
         hasChanged.set(true);
     }
 
-    /// Nothing says which mount call was for which container. So provisional uses end together, once new
-    /// containers have as many mounts. Otherwise each ends with its unmount.
+    /// Releases the provisional uses of a volume once their containers are running. A mount call cannot be
+    /// matched to its container, so all provisional uses are released together when the new containers have at
+    /// least as many mounts. Otherwise each provisional use is released by its unmount call.
     private void replaceProvisional(VolumeName name, Map<String, Long> running) throws IOException {
         Predicate<Held> isOfVolume = use -> use.name().equals(name);
         List<Held> waiting = provisional().stream().filter(isOfVolume).toList();

@@ -23,15 +23,16 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The volume plug-in of one machine: the socket for its Docker engine, and the loops that keep the records of the
-/// volumes equal to its containers. It starts without the node. Containers do not need it while they run.
+/// The Docker volume plug-in of one machine. It serves the socket for the Docker engine, and runs the loops that
+/// keep the volume records consistent with the running containers. The plug-in can start while the node is down,
+/// and running containers do not depend on the plug-in.
 public final class DockerPlugin implements AutoCloseable {
     private static final int THREADS_MAX = 8;
-    /// Longer than any call.
+    /// The idle timeout of a connection. It is longer than any call of the engine can take.
     private static final Duration IDLE_MAX = Duration.ofMinutes(3);
 
     private static final Duration ROUND = Duration.ofMillis(250);
-    /// Without a reason to expect a change, a loop works only in every so many rounds.
+    /// When no change is expected, a loop does its work only once in this number of rounds.
     private static final int IDLE_ROUNDS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DockerPlugin.class);
@@ -43,16 +44,17 @@ public final class DockerPlugin implements AutoCloseable {
     private final List<Periodic> loops;
     private volatile Optional<Path> folder;
 
-    /// Of the loop that compares.
+    /// The number of rounds of the loop that compares containers with uses. Only that loop accesses this field.
     private long comparisons;
-    /// Of the loop that reconciles, as the field below.
+    /// The number of rounds of the loop that updates the volume records. Only that loop accesses this field and
+    /// `isNodeSilent`.
     private long reconciliations;
 
     private boolean isNodeSilent;
 
-    /// @param local a directory that outlasts the process, and not a reboot
-    /// @param folder as the configuration names it, for the time until the node answers
-    /// @param failed gets a defect of a loop
+    /// @param local a directory that survives a restart of the process, but not a reboot
+    /// @param folder the path of the folder from the configuration, which is used until the node responds
+    /// @param failed receives an unexpected exception from one of the loops
     public DockerPlugin(NodeApi node, Path local, Optional<Path> folder, Consumer<Throwable> failed) {
         this(node, local, folder, RunningContainers.ofMachine(), VolumeDriver.MOUNT_PATIENCE, failed);
     }
@@ -80,7 +82,8 @@ public final class DockerPlugin implements AutoCloseable {
                 Periodic.every("volume-records", ROUND, this::reconcile, failed));
     }
 
-    /// Listens on the socket, which only this user can connect to. Replaces the socket of a killed plug-in.
+    /// Listens on the socket, which only the user of this process can connect to. Replaces a stale socket that a
+    /// killed plug-in left behind.
     public void start(Path socket) throws IOException {
         var _ = mounts.held();
         free(socket);
@@ -106,10 +109,10 @@ public final class DockerPlugin implements AutoCloseable {
         }
         if (!Files.readAttributes(socket, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isOther()) {
-            throw new IOException(socket + " is no socket: move it away, or name another path");
+            throw new IOException(socket + " is not a socket: move the file away, or specify another path");
         }
         if (isInUse(socket)) {
-            throw new IOException("a plug-in listens on " + socket + " already");
+            throw new IOException("another plug-in is listening on " + socket + " already");
         }
         Files.delete(socket);
     }
@@ -132,7 +135,7 @@ public final class DockerPlugin implements AutoCloseable {
             if (isDue) {
                 log.atWarn()
                         .addKeyValue("reason", failed.toString())
-                        .log("the containers could not be compared with the uses");
+                        .log("could not determine which volumes the running containers use");
             }
         }
     }
@@ -149,7 +152,7 @@ public final class DockerPlugin implements AutoCloseable {
             if (!isNodeSilent && !Thread.currentThread().isInterrupted()) {
                 log.atWarn()
                         .addKeyValue("reason", silent.getMessage())
-                        .log("the records of the volumes wait for the node");
+                        .log("the volume records could not be updated through the node; retrying");
             }
             isNodeSilent = true;
         }
@@ -163,7 +166,7 @@ public final class DockerPlugin implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (Exception failure) {
-            throw new IOException("stopping the plug-in: " + failure.getMessage(), failure);
+            throw new IOException("cannot stop the plug-in: " + failure.getMessage(), failure);
         }
     }
 }

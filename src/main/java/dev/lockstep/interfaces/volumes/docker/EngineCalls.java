@@ -19,8 +19,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The JSON of the engine's calls and of their answers. A failure is an answer with one line in `Err`, which the engine
-/// shows to its user. Any thread.
+/// Decodes the JSON requests of the Docker engine and encodes the responses. A failure is returned as one line in
+/// the field `Err`, which the engine shows to its user. Thread-safe.
 final class EngineCalls extends Handler.Abstract {
     private static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
     private static final int BODY_BYTES_MAX = 64 << 10;
@@ -38,7 +38,7 @@ final class EngineCalls extends Handler.Abstract {
         try {
             Optional<Map<String, Object>> known = answer(call, body(request));
             response.setStatus(known.isPresent() ? HttpStatus.OK_200 : HttpStatus.NOT_FOUND_404);
-            answer = known.orElseGet(() -> error("a volume plug-in has no call " + call));
+            answer = known.orElseGet(() -> error("the volume plug-in does not support the call " + call));
         } catch (IOException | IllegalArgumentException refused) {
             answer = error(String.valueOf(refused.getMessage()));
         }
@@ -51,11 +51,12 @@ final class EngineCalls extends Handler.Abstract {
         try (InputStream bytes = Content.Source.asInputStream(request)) {
             return JsonMapper.shared().readTree(bytes.readNBytes(BODY_BYTES_MAX));
         } catch (JacksonException wrong) {
-            throw new IllegalArgumentException("a call is JSON of at most " + BODY_BYTES_MAX + " bytes", wrong);
+            throw new IllegalArgumentException(
+                    "the request must be JSON of at most " + BODY_BYTES_MAX + " bytes", wrong);
         }
     }
 
-    /// @return empty if there is no such call
+    /// @return the response; empty if the plug-in does not support the call
     private Optional<Map<String, Object>> answer(String call, JsonNode body) throws IOException, InterruptedException {
         String id = body.path("ID").asString("");
         return Optional.ofNullable(

@@ -9,8 +9,8 @@ import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
-/// HTTP connections that ignore the field `Host`. Docker 20.10 makes it from the socket's path and so sends an empty
-/// one, which Jetty refuses.
+/// Creates HTTP connections that ignore the `Host` header. Docker 20.10 derives the header from the path of the
+/// socket and therefore sends an empty value, which Jetty would reject.
 final class EngineConnections extends HttpConnectionFactory {
     private static final HttpField ANY_HOST = new HostPortHttpField("localhost");
 

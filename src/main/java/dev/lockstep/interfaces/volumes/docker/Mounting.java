@@ -17,19 +17,22 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// One mount call of the engine, until the volume's files are here. One thread.
+/// Handles one mount call of the Docker engine, and waits until this machine has the files of the volume. Used by
+/// a single thread.
 ///
-/// The engine copies the image's files into a volume that it finds empty. Machines that did so at once would write
-/// over each other's files, and start containers on a part of them. So they take turns with an empty volume, by the
-/// one-bit mutual exclusion of Burns and Lamport; the bit is a use in the volume's record. A turn ends with the
-/// unmount after the copy, or when the container runs.
+/// The engine copies the files of the image into a volume that it finds empty. If several machines did this
+/// simultaneously, they would overwrite each other's files and start containers on an incomplete copy. The
+/// machines therefore take turns to mount an empty volume, using the one-bit mutual exclusion algorithm of Burns
+/// and Lamport. The bit of each machine is a use in the record of the volume. A turn ends with the unmount after
+/// the copy, or when the container is running.
 final class Mounting {
     static final String STALE_START = "staleStart";
 
     private static final String STARTING = "a starting container";
     private static final String FILLING = "a container that starts on the empty volume";
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
-    /// A machine may fail during its turn. After a third of its patience a mount no longer waits for one.
+    /// A mount waits for its turn for at most a third of its timeout, because another machine may fail during its
+    /// turn.
     private static final int TURN_DIVISOR = 3;
 
     private final Volumes volumes;
@@ -47,7 +50,8 @@ final class Mounting {
         this.patience = patience;
     }
 
-    /// Also waits for a node that does not answer, as after a boot. May leave a use behind if it fails.
+    /// Performs the mount, and retries while the node does not respond, for example after a boot. If the mount
+    /// fails, a use may remain, which the caller has to release.
     Path run() throws IOException, InterruptedException {
         Polling.Attempt<Path, IOException> attempt = () -> {
             awaitTurn();
@@ -64,7 +68,8 @@ final class Mounting {
                     .map(Use::node)
                     .findFirst();
             if (self.isEmpty()) {
-                // A stale start, which records nothing.
+                // The volume was mounted without a majority (`staleStart`). No use was recorded, so taking turns
+                // is impossible.
                 return;
             }
             Predicate<Use> hasPrecedence = use -> use.node().compareTo(self.get()) < 0;
@@ -106,7 +111,8 @@ final class Mounting {
         return mounts.acquire(name, id, user, patience.minus(elapsed()), mayBeStale);
     }
 
-    /// A node that is catching up may not know the volume yet. Whether it exists is decided by `acquire`.
+    /// Returns the volume, or a placeholder if this node does not know the volume, because the node may still be
+    /// catching up. `acquire` decides whether the volume really exists.
     private Volume volume() throws IOException {
         return volumes.find(name).orElseGet(() -> new Volume(name, Volume.State.LIVE, List.of(), Map.of()));
     }

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The volumes of Docker whose directory and record are in this machine's folder. Needs no node.
+/// Finds the Docker volumes whose directory and record are in this machine's folder. Reads the disk directly, so
+/// it works while the node is down.
 record PlacedVolumes(Path folder) {
     private static final String RECORD_ENDING = ".json";
 
@@ -16,7 +17,7 @@ record PlacedVolumes(Path folder) {
                 && Files.exists(records().resolve(name.text() + RECORD_ENDING));
     }
 
-    /// Sorted.
+    /// Returns the names of the volumes in sorted order.
     List<VolumeName> list() throws IOException {
         if (!Files.isDirectory(records())) {
             return List.of();

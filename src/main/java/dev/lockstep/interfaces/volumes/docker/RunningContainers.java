@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Finds the containers that have a directory mounted, in proc_pid_cgroup(5) and proc_pid_mountinfo(5). The engine's
-/// API is no substitute: containers outlive a killed engine, and a connection to its socket makes systemd start an
-/// engine that somebody has stopped. Thread-safe.
+/// Finds the containers that have mounted a directory, by reading proc_pid_cgroup(5) and proc_pid_mountinfo(5).
+/// The API of the Docker engine cannot be used instead. Containers keep running after the engine was killed, and
+/// a connection to its socket makes systemd start an engine that an administrator has stopped. Thread-safe.
 final class RunningContainers {
-    /// As in `/docker/ID` and `/system.slice/docker-ID.scope`.
+    /// Matches the container id in a cgroup path such as `/docker/ID` or `/system.slice/docker-ID.scope`.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
 
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
@@ -32,9 +32,9 @@ final class RunningContainers {
     private final Path proc;
     private final Path engineState;
 
-    /// A line of a mount table.
+    /// One line of a mount table.
     ///
-    /// @param root the mounted directory, as a path in its file system
+    /// @param root the mounted directory, as a path within its file system
     private record TableLine(String device, String root, String point) {
         static TableLine parse(String line) {
             String[] words = line.split(" ", -1);
@@ -44,7 +44,7 @@ final class RunningContainers {
 
     private record Mounter(String container, TableLine mount) {}
 
-    /// The mounts of all containers at one moment.
+    /// The mounts of all containers at one point in time.
     static final class MountSurvey {
         private final List<TableLine> own;
         private final List<Mounter> mounters;
@@ -54,10 +54,10 @@ final class RunningContainers {
             this.mounters = mounters;
         }
 
-        /// The containers that have this directory mounted, or a part of it.
+        /// Returns the containers that have mounted this directory or a path inside it.
         ///
-        /// @param directory without symlinks
-        /// @return by the id of each, the number of these mounts
+        /// @param directory a path without symlinks
+        /// @return the number of such mounts for each container id
         Map<String, Long> containersWith(Path directory) {
             String path = directory.toString();
             TableLine disk = own.stream()
@@ -78,7 +78,7 @@ final class RunningContainers {
         }
     }
 
-    /// @param engineState the engine's `data-root`
+    /// @param engineState the `data-root` directory of the Docker engine
     RunningContainers(Path proc, Path engineState) {
         this.proc = proc;
         this.engineState = engineState;
@@ -99,7 +99,8 @@ final class RunningContainers {
         return new MountSurvey(table(proc.resolve("self")), mounters);
     }
 
-    /// @param namespaces those whose tables were read; gets that of this process
+    /// @param namespaces the mount namespaces whose tables were already read; this method adds the namespace of
+    ///     `process`
     private static List<Mounter> mountsOf(Path process, Set<String> namespaces) {
         try {
             Optional<String> container = CONTAINER_ID
@@ -124,7 +125,8 @@ final class RunningContainers {
         }
     }
 
-    /// The name that `docker ps` shows, or else the short id, as for an engine with another `data-root`.
+    /// Returns the container name that `docker ps` shows. Returns the short id if the name cannot be read, for
+    /// example because the engine uses a different `data-root`.
     String nameOf(String container) {
         String shortId = container.substring(0, SHORT_ID_LENGTH);
         try {
@@ -144,7 +146,7 @@ final class RunningContainers {
                 .toList();
     }
 
-    /// Bytes that are no UTF-8 are replaced, so that one odd mount does not hide the others.
+    /// Reads a file as text. Invalid UTF-8 is replaced, so that one unusual path does not hide the other mounts.
     private static String text(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }

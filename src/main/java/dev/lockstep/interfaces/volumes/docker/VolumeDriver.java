@@ -18,17 +18,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// The calls of Docker's volume plug-in protocol. Each ends before the engine gives up on it: after two minutes for a
-/// creation or mount, after one for the others. Thread-safe.
+/// Implements the calls of Docker's volume plug-in protocol. Each call returns before the engine's timeout, which
+/// is two minutes for creating or mounting a volume and one minute for the other calls. Thread-safe.
 final class VolumeDriver {
     static final Duration MOUNT_PATIENCE = Duration.ofSeconds(90);
 
     private static final Duration LONG_CALL_MAX = Duration.ofSeconds(110);
-    /// A mount that succeeds later may have been answered with an error.
+    /// A mount that takes longer than this is treated as failed, because the engine may already have received a
+    /// timeout error for it.
     private static final Duration MOUNT_MAX = LONG_CALL_MAX.minusSeconds(5);
 
     private static final Duration SHORT_CALL_MAX = Duration.ofSeconds(50);
-    /// The engine also asks for the names of other drivers' volumes, so a stalled node must not delay it for long.
+    /// The timeout for looking up a volume. It is short because the engine also asks this plug-in about the
+    /// volumes of other drivers, and a stalled node must not delay those lookups for long.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
 
     private final Volumes volumes;
@@ -37,8 +39,8 @@ final class VolumeDriver {
     private final Supplier<Optional<Path>> folder;
     private final Duration patience;
 
-    /// @param folder as far as it is known without the node
-    /// @param patience of a mount
+    /// @param folder supplies the path of the folder, if it is known without asking the node
+    /// @param patience how long a mount may wait
     VolumeDriver(
             Volumes volumes, Mounts mounts, ContainerUses uses, Supplier<Optional<Path>> folder, Duration patience) {
         this.volumes = volumes;
@@ -48,16 +50,17 @@ final class VolumeDriver {
         this.patience = patience;
     }
 
-    /// @throws IllegalArgumentException with a line for the user
+    /// @throws IllegalArgumentException if the name is invalid; the message is one line for the user
     static VolumeName name(String text) {
         VolumeName name = new VolumeName(text);
         if (text.contains("/")) {
-            throw new IllegalArgumentException("no volume of Docker can be called " + text + ": leave out the slash");
+            throw new IllegalArgumentException("invalid volume name " + text + ": Docker does not allow a slash");
         }
         return name;
     }
 
-    /// An engine calls this once, before its first mount. So earlier mounts are those of an engine that has ended.
+    /// Releases all provisional uses. An engine calls this once before its first mount, so any earlier mount call
+    /// came from an engine that has exited.
     void activate() throws IOException {
         uses.abandon(_ -> true);
     }
@@ -79,11 +82,12 @@ final class VolumeDriver {
                     + "=true and " + Volumes.ORDERED + "=true");
         }
         if (!value.equals("true") && !value.equals("false")) {
-            throw new IllegalArgumentException("the option " + option + " is true or false, not '" + value + "'");
+            throw new IllegalArgumentException("the option " + option + " must be true or false, not '" + value + "'");
         }
     }
 
-    /// The engine asks only if none of its containers has the volume.
+    /// Removes a volume. The engine calls this only if none of its containers uses the volume, so the provisional
+    /// uses of the volume can be released.
     void remove(VolumeName name) throws IOException, InterruptedException {
         uses.abandon(name::equals);
         var _ = within(SHORT_CALL_MAX, "removing the volume " + name, () -> {
@@ -116,8 +120,9 @@ final class VolumeDriver {
         uses.unmount(name, id);
     }
 
-    /// Also answers while the node is down. The engine takes any error for a missing volume: it would forget the
-    /// volume, and give the next container an empty local one of that name.
+    /// Returns the directory of a volume, even while the node is down. The engine interprets any error as a
+    /// missing volume. It would then forget the volume, and give the next container an empty local volume with
+    /// the same name.
     Path directory(VolumeName name) throws IOException, InterruptedException {
         try {
             return within(LOOKUP_MAX, "asking the node", () -> {
@@ -148,12 +153,14 @@ final class VolumeDriver {
         }
     }
 
-    /// An interrupted removal leaves a volume listed, so that it can be repeated. Names with a slash are claims.
+    /// Returns whether Docker should see a volume. A volume whose removal was interrupted remains listed, so that
+    /// the user can repeat the removal. Names with a slash belong to Kubernetes claims.
     private static boolean isListed(Volume volume) {
         return volume.state() != Volume.State.REMOVED && !volume.name().text().contains("/");
     }
 
-    /// Work that takes longer continues in the background, until its own requests time out.
+    /// Runs `work` with a time limit. Work that exceeds the limit continues in the background until its own
+    /// requests time out.
     private static <T> T within(Duration limit, String doing, Callable<T> work)
             throws IOException, InterruptedException {
         FutureTask<T> task = new FutureTask<>(work);
@@ -166,12 +173,12 @@ final class VolumeDriver {
             if (failed.getCause() instanceof IOException expected) {
                 throw expected;
             }
-            throw new IllegalStateException(doing + " has failed", failed.getCause());
+            throw new IllegalStateException(doing + " failed", failed.getCause());
         }
     }
 
     private static IOException late(String doing, Duration limit) {
         return new IOException(
-                doing + " takes more than " + limit.toSeconds() + " s: look at `lockstep status`, and try again");
+                doing + " took more than " + limit.toSeconds() + " s: check `lockstep status`, and try again");
     }
 }

@@ -18,16 +18,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Makes, finds and ends the bind mounts of this process's mount namespace. Paths are real ones. Thread-safe.
+/// Creates, lists and removes the bind mounts in this process's mount namespace. Paths must not contain symlinks.
+/// Thread-safe.
 ///
-/// @param scratch a directory whose mounts propagate nowhere
+/// @param scratch a directory whose mounts do not propagate to other namespaces
 record BindMounts(Path scratch) {
     private static final long MS_REMOUNT = 32;
     private static final long MS_BIND = 4096;
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-    /// The options that a bind mount can have for itself.
+    /// The mount options that can be set for an individual bind mount.
     enum Restriction {
         READ_ONLY("ro", 1),
         NO_SETUID("nosuid", 2),
@@ -50,14 +51,14 @@ record BindMounts(Path scratch) {
         }
     }
 
-    /// @param root the mounted directory, as a path in its own file system
+    /// @param root the mounted directory, as a path within its own file system
     record Bound(String root, Path target, Set<Restriction> restrictions) {
         boolean isOf(VolumeName volume) {
             return root.endsWith("/" + volume.text());
         }
     }
 
-    /// All mounts, later ones last; see proc_pid_mountinfo(5).
+    /// Returns all mounts, with the most recent mounts last; see proc_pid_mountinfo(5).
     List<Bound> all() throws IOException {
         List<Bound> all = new ArrayList<>();
         String table = new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8);
@@ -78,15 +79,16 @@ record BindMounts(Path scratch) {
                 .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 
-    /// The topmost mount at the target.
+    /// Returns the topmost mount at the target.
     Optional<Bound> at(Path target) throws IOException {
         return all().reversed().stream()
                 .filter(one -> one.target().equals(target))
                 .findFirst();
     }
 
-    /// Restrictions take a remount, which does not propagate to other namespaces. So they are set on a mount in
-    /// the scratch directory, and that is bound to the target. The restrictions of the source remain.
+    /// Bind-mounts `source` at `target`. Setting restrictions requires a remount, and a remount does not
+    /// propagate to other namespaces. The restrictions are therefore set on a temporary mount in the scratch
+    /// directory, which is then bound to the target. The new mount also keeps the restrictions of the source.
     void bind(Path source, Path target, Set<Restriction> restrictions) throws IOException {
         Path between = Files.createTempDirectory(scratch, "mount").toRealPath();
         try {

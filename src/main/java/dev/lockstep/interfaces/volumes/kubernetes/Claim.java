@@ -8,17 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// A PersistentVolumeClaim, as the API server has sent it.
+/// A PersistentVolumeClaim, as received from the Kubernetes API server.
 record Claim(JsonNode object) {
-    /// The label of a volume that names its claim, as `NAMESPACE/NAME`.
+    /// The volume label that names the claim of the volume, as `NAMESPACE/NAME`.
     static final String LABEL = "claim";
-    /// The label with the time at which that claim was created.
+    /// The volume label that holds the creation time of the volume's claim.
     static final String CREATED_LABEL = "claimed";
 
     private static final int ID_LENGTH = 8;
     private static final List<String> SHARED_MODES = List.of("ReadWriteMany", "ReadOnlyMany");
 
-    /// The claims that wait for this driver. Kubernetes annotates a claim once it has found no volume that fits.
+    /// Returns the claims that are waiting for this driver to provision a volume. Kubernetes adds the provisioner
+    /// annotation to a claim when it finds no matching volume.
     static List<Claim> waiting(KubernetesApi api) throws IOException, InterruptedException {
         return api.list("/api/v1/persistentvolumeclaims", Claim::isWaiting).stream()
                 .map(Claim::new)
@@ -48,7 +49,8 @@ record Claim(JsonNode object) {
         return object.at("/spec/storageClassName").asString("");
     }
 
-    /// The same for every controller, so only one of them creates it.
+    /// Returns the name for the claim's PersistentVolume. Every controller computes the same name, so only one
+    /// controller can create the object.
     String persistentVolumeName() {
         return "pvc-" + uid();
     }
@@ -70,7 +72,8 @@ record Claim(JsonNode object) {
                 object.at("/metadata/creationTimestamp").asString(""));
     }
 
-    /// ReadWriteMany comes first: the kubelet mounts by the first mode.
+    /// Returns the requested access modes. ReadWriteMany comes first, because the kubelet mounts with the first
+    /// mode.
     List<String> accessModes() {
         return SHARED_MODES.stream().filter(askedModes()::contains).toList();
     }
@@ -82,27 +85,28 @@ record Claim(JsonNode object) {
                 .toList());
     }
 
-    /// Why the claim gets no volume, a line for people.
+    /// Returns a one-line reason for the user if this driver cannot serve the claim.
     Optional<String> refusal() {
         JsonNode spec = object.path("spec");
         if (!SHARED_MODES.containsAll(askedModes())) {
             return Optional.of(
                     "ReadWriteOnce and ReadWriteOncePod are refused: every node writes its own copy, and locks"
-                            + " do not reach other nodes, which would damage a database. For files that pods share, ask for"
-                            + " ReadWriteMany alone; for a database, use another storage class");
+                            + " do not apply on other nodes, which would damage a database. For shared files, request"
+                            + " only ReadWriteMany; for a database, use another storage class");
         }
         if (spec.path("volumeMode").asString("").equals("Block")) {
-            return Optional.of("volumeMode Block is refused: a volume of Lockstep is a directory");
+            return Optional.of("volumeMode Block is refused: a Lockstep volume is a directory");
         }
         if (spec.hasNonNull("dataSource") || spec.hasNonNull("dataSourceRef")) {
-            return Optional.of("a data source is refused: Lockstep makes empty volumes. Copy the files in a pod");
+            return Optional.of(
+                    "a data source is refused: Lockstep creates only empty volumes. Use a pod to copy the files");
         }
         return spec.hasNonNull("selector")
-                ? Optional.of("a selector is refused: it only chooses among PersistentVolumes that exist")
+                ? Optional.of("a selector is refused: it can only choose among existing PersistentVolumes")
                 : Optional.empty();
     }
 
-    /// An ObjectReference.
+    /// Returns a Kubernetes ObjectReference to this claim.
     Map<String, String> reference() {
         return Map.of(
                 "apiVersion", "v1",

@@ -14,17 +14,21 @@ import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The one object by which the pods agree on their cluster. The first pod creates it, and each change is a
-/// compare-and-swap. Thread-safe.
+/// The Kubernetes Secret through which the pods agree on their Lockstep cluster. The first pod creates the
+/// Secret, and every change is a compare-and-swap. Thread-safe.
 record ClusterSecret(KubernetesApi api) {
     static final String NAME = "lockstep-cluster";
 
     private static final int ATTEMPTS_MAX = 30;
     private static final int RANDOM_BYTES = 32;
 
-    /// @param secret  for `lockstep up`
-    /// @param founder empty until a machine may found the cluster, or one has been a member; then never empty again
-    /// @param nodes   Kubernetes nodes on which a pod has run. While there is no founder, all of them are blank
+    /// The content of the Secret.
+    ///
+    /// @param secret the shared secret for `lockstep up`
+    /// @param founder empty until a machine is chosen to found the cluster or reports that it has been a member;
+    ///     the value never becomes empty again
+    /// @param nodes the Kubernetes nodes on which a pod has run; while there is no founder, none of them has any
+    ///     Lockstep state
     record Terms(String secret, String founder, Set<String> nodes) {
         Terms {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
@@ -57,9 +61,9 @@ record ClusterSecret(KubernetesApi api) {
         return api.find(path()).map(ClusterSecret::decode);
     }
 
-    /// Creates the object if it is missing. Writes nothing if the change leaves the terms as they are.
+    /// Updates the Secret, and creates it if it does not exist. Writes nothing if the terms are unchanged.
     ///
-    /// @return the terms that are stored
+    /// @return the terms that are stored afterwards
     Terms change(UnaryOperator<Terms> change) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Optional<JsonNode> stored = api.find(path());
@@ -70,7 +74,8 @@ record ClusterSecret(KubernetesApi api) {
                 return after;
             }
         }
-        throw new IOException("the Secret " + NAME + " has changed " + ATTEMPTS_MAX + " times during one update");
+        throw new IOException("the Secret " + NAME + " could not be updated: other pods changed it "
+                + ATTEMPTS_MAX + " times during the update");
     }
 
     private boolean write(Optional<JsonNode> stored, Terms terms) throws IOException, InterruptedException {

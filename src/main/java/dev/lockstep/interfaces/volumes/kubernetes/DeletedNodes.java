@@ -5,12 +5,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes the members whose Node objects were deleted. A member that has never been a pod, such as a reader for
-/// backups, has no such object and stays.
+/// Removes the members whose Kubernetes Node objects were deleted. A member that has never run as a pod, such as
+/// a reader for backups, has no Node object and is kept.
 record DeletedNodes(KubernetesApi api, PodNode node) {
     private static final Logger log = LoggerFactory.getLogger(DeletedNodes.class);
 
-    /// @throws IOException for the last member that could not be removed, after all were tried
+    /// @throws IOException if a member could not be removed; the other members are tried first, and the last
+    ///     failure is thrown
     void round() throws IOException, InterruptedException {
         ClusterSecret secret = new ClusterSecret(api);
         Set<String> ofPods = secret.read().map(ClusterSecret.Terms::nodes).orElse(Set.of());
@@ -22,7 +23,7 @@ record DeletedNodes(KubernetesApi api, PodNode node) {
             }
             try {
                 node.remove(name);
-                log.atInfo().addKeyValue("node", name).log("removed a member, because its Node object is deleted");
+                log.atInfo().addKeyValue("node", name).log("removed a member because its Node object was deleted");
                 var _ = secret.change(terms -> terms.without(name));
             } catch (IOException refused) {
                 refusal = refused;

@@ -12,17 +12,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/// Brings this machine into the cluster, by three files that the node's container reads (`container.sh`): `secret` and
-/// `with` for `lockstep up --join-only`, and on one machine `found`, for `lockstep init`. One thread.
+/// Makes this machine found or join the cluster, by writing files that the node's container reads (see
+/// `container.sh`). The files `secret` and `with` are the input for `lockstep up --join-only`. The file `found`
+/// exists on only one machine, which then runs `lockstep init`. Used by a single thread.
 ///
-/// The founder is the first machine that writes its ticket into the [ClusterSecret]. It may try only if all pods have
-/// entered their machines there as blank, and no PersistentVolume of an earlier cluster exists: the Secret may have
-/// been deleted. The ticket is a random number on the founder's disk, and is deleted once that has a state. So a
-/// founder that loses its disk joins like any other machine.
+/// The founder is the first machine that writes its ticket into the [ClusterSecret]. A machine may try this only
+/// after all pods have registered their machines in the Secret as having no state. In addition, no
+/// PersistentVolume of an earlier cluster may exist, because the Secret of that cluster may have been deleted.
+///
+/// The ticket is a random number on the founder's disk, and is deleted once the founder has its Lockstep state. A
+/// founder that loses its disk therefore joins the cluster like any other machine.
 final class Formation {
     private static final String DAEMON_SET = "lockstep";
     private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
-    /// The most that `lockstep up` takes.
+    /// The maximum number of addresses that `lockstep up` accepts.
     private static final int ADDRESSES_MAX = 64;
 
     private final KubernetesApi api;
@@ -32,8 +35,9 @@ final class Formation {
     private final Path handed;
     private final DurableFiles files = new DurableFiles();
 
-    /// @param name   of this machine in Kubernetes
-    /// @param handed directory for the files, on the disk of the node's state
+    /// @param name the name of this machine in Kubernetes
+    /// @param handed the directory for the files that the node's container reads, on the same disk as the node's
+    ///     state
     Formation(KubernetesApi api, PodNode node, String name, Path handed) {
         this.api = api;
         this.secret = new ClusterSecret(api);
@@ -42,7 +46,7 @@ final class Formation {
         this.handed = handed;
     }
 
-    /// @return why this machine is no member yet, a line for people; empty if it is one
+    /// @return a one-line reason for the user why this machine is not a member yet; empty if it is a member
     Optional<String> round() throws IOException, InterruptedException {
         if (node.hasBeenMember()) {
             Files.deleteIfExists(handed.resolve("found"));
@@ -65,7 +69,7 @@ final class Formation {
         }
         handOver(terms, pods);
         return Optional.of(
-                isFounder ? "founding the cluster" : "joining the cluster; see the log of the container node");
+                isFounder ? "founding the cluster" : "joining the cluster; see the log of the container \"node\"");
     }
 
     private Optional<String> obstacle(ClusterSecret.Terms terms, List<JsonNode> pods)
@@ -77,16 +81,20 @@ final class Formation {
                 pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
         long blank = machines.stream().filter(terms.nodes()::contains).count();
         if (wanted == 0 || blank < Math.max(wanted, machines.size())) {
-            return Optional.of("the cluster is founded once all pods of the DaemonSet run; " + blank + " of "
-                    + Math.max(wanted, machines.size()) + " do");
+            return Optional.of("the cluster will be founded when all pods of the DaemonSet run; " + blank + " of "
+                    + Math.max(wanted, machines.size()) + " are running");
         }
         return PersistentVolume.list(api).stream()
                 .findFirst()
-                .map(old -> "no cluster is founded, because the PersistentVolume " + old.name()
-                        + " belongs to an earlier" + " one: bring back its machines, or delete its PersistentVolumes");
+                .map(old -> "cannot found a cluster, because the PersistentVolume " + old.name()
+                        + " belongs to an earlier cluster: start that cluster's machines again, or delete its"
+                        + " PersistentVolumes");
     }
 
-    /// @param checked the terms that allowed a founding; a Secret that was created anew since then is left as it is
+    /// Tries to register this machine as the founder.
+    ///
+    /// @param checked the terms that allowed the founding; if the Secret was recreated since they were read, it
+    ///     is left unchanged
     private ClusterSecret.Terms apply(ClusterSecret.Terms checked) throws IOException, InterruptedException {
         String ticket = read("ticket").orElseGet(() -> name + " " + ClusterSecret.randomText());
         write("ticket", ticket);
@@ -97,7 +105,8 @@ final class Formation {
         return api.list("/api/v1/namespaces/" + api.namespace() + "/pods" + PODS, _ -> true);
     }
 
-    /// `with` is the last file, because the node's container waits for it.
+    /// Writes the files for the node's container. `with` is written last, because the container waits for that
+    /// file.
     private void handOver(ClusterSecret.Terms terms, List<JsonNode> pods) throws IOException {
         String addresses = pods.stream()
                 .map(pod -> pod.at("/status/hostIP").asString(""))
@@ -117,7 +126,7 @@ final class Formation {
         return Files.exists(path) ? Optional.of(Files.readString(path)) : Optional.empty();
     }
 
-    /// Durable on return.
+    /// Writes a file, which is durable when this method returns.
     private void write(String file, String text) throws IOException {
         if (read(file).equals(Optional.of(text))) {
             return;

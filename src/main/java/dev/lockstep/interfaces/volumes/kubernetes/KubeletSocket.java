@@ -30,12 +30,13 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerDomainSocke
 import org.apache.ratis.thirdparty.io.netty.channel.unix.DomainSocketAddress;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
-/// Serves the kubelet's plug-in registration and the Identity and Node services of CSI, on one Unix socket. gRPC
-/// answers all other calls with UNIMPLEMENTED. Each call has a thread of its own; the kubelet makes one for each mount
-/// at most.
+/// Serves the kubelet's plug-in registration and the CSI Identity and Node services on one Unix socket. gRPC
+/// answers all other calls with UNIMPLEMENTED. Each call runs on its own thread. The number of threads is bounded
+/// because the kubelet makes at most one call at a time for each mount.
 final class KubeletSocket implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
-    /// Referenced, so that its level lasts: gRPC logs the classes of Netty that it finds.
+    /// A strong reference to gRPC's logger, so that its level is not lost to garbage collection. At the default
+    /// level, gRPC logs the Netty classes that it finds.
     private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     private static final Csi.Nothing NOTHING = Csi.Nothing.getDefaultInstance();
@@ -58,7 +59,7 @@ final class KubeletSocket implements AutoCloseable {
     private final Path socket;
     private final PodMounts mounts;
     private final EpollEventLoopGroup loop = new EpollEventLoopGroup(1, new DefaultThreadFactory("kubelet", true));
-    /// Not virtual threads: mounting is a native call.
+    /// Runs the calls on platform threads instead of virtual threads, because mounting is a native call.
     private final ExecutorService calls = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("kubelet-call-", 0).factory());
 
@@ -70,8 +71,8 @@ final class KubeletSocket implements AutoCloseable {
         MessageLite answer(byte[] request) throws StatusException, IOException, InterruptedException;
     }
 
-    /// @param socket in the kubelet's `plugins_registry`, where it finds the driver
-    /// @param node   the name of this machine in Kubernetes
+    /// @param socket a path in the kubelet's `plugins_registry` directory, where the kubelet looks for drivers
+    /// @param node the name of this machine in Kubernetes
     KubeletSocket(Path socket, String node, String version, PodMounts mounts) {
         GRPC_LOG.setLevel(Level.WARNING);
         this.socket = socket;
@@ -96,12 +97,13 @@ final class KubeletSocket implements AutoCloseable {
         }
     }
 
-    /// Why the kubelet does not use this driver; empty if it does.
+    /// Returns the reason why the kubelet is not using this driver, or empty if the driver is registered.
     Optional<String> obstacle() {
         return unregistered;
     }
 
-    /// Without an endpoint, the kubelet makes its other calls at the same socket.
+    /// Creates the registration service. Its answer names no endpoint, so the kubelet sends the CSI calls to the
+    /// same socket.
     private ServerServiceDefinition registration() {
         Csi.PluginInfo plugin = Csi.PluginInfo.newBuilder()
                 .setType("CSIPlugin")
@@ -120,7 +122,8 @@ final class KubeletSocket implements AutoCloseable {
         return NOTHING;
     }
 
-    /// Probe is healthy without the node: unmounting needs none, and a restart of the driver would not bring it back.
+    /// Creates the Identity service. `Probe` succeeds even while the node is down, because unmounting does not
+    /// need the node, and restarting the driver would not start the node.
     private static ServerServiceDefinition identity(String version) {
         Csi.GetPluginInfoResponse plugin = Csi.GetPluginInfoResponse.newBuilder()
                 .setName(KubernetesDriver.NAME)
@@ -172,7 +175,7 @@ final class KubeletSocket implements AutoCloseable {
         return service.build();
     }
 
-    /// @param name as in `csi.v1.Identity/Probe`
+    /// @param name the full name of the gRPC method, such as `csi.v1.Identity/Probe`
     static MethodDescriptor<byte[], byte[]> method(String name) {
         return MethodDescriptor.newBuilder(BYTES, BYTES)
                 .setType(MethodDescriptor.MethodType.UNARY)
@@ -199,7 +202,8 @@ final class KubeletSocket implements AutoCloseable {
         }
     }
 
-    /// Mounts remain. Netty deletes the socket, and the kubelet then waits for the next driver.
+    /// Stops the server, but leaves existing mounts in place. Netty deletes the socket, and the kubelet then
+    /// waits until a driver registers again.
     @Override
     public void close() {
         server.shutdown();

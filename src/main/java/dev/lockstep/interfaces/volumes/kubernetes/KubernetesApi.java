@@ -28,8 +28,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A client of the API server, with the pod's service account. Every answer that a method does not describe is an
-/// `IOException`. Thread-safe.
+/// A client for the Kubernetes API server that authenticates with the pod's service account. Each method throws
+/// an `IOException` for any response that its documentation does not mention. Thread-safe.
 public final class KubernetesApi implements AutoCloseable {
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -43,13 +43,14 @@ public final class KubernetesApi implements AutoCloseable {
     private record Reply(String request, int status, JsonNode body) {
         JsonNode accepted() throws IOException {
             if (status >= HttpURLConnection.HTTP_MULT_CHOICE) {
-                throw new IOException("the API server answers " + status + " to " + request + ": "
+                throw new IOException("the API server returned status " + status + " for " + request + ": "
                         + body.path("message").asString(""));
             }
             return body;
         }
 
-        /// A proxy's 404, or one for an unknown kind, does not name the object.
+        /// Returns whether the response says that the requested object does not exist. A 404 from a proxy or for
+        /// an unknown resource type does not count, and is recognised because it does not name the object.
         boolean isMissing(String path) {
             return status == HttpURLConnection.HTTP_NOT_FOUND
                     && path.endsWith("/" + body.at("/details/name").asString(""));
@@ -60,7 +61,7 @@ public final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /// @param account has the files `token` and `namespace`, and for HTTPS `ca.crt`
+    /// @param account the directory with the files `token` and `namespace`, and `ca.crt` if HTTPS is used
     KubernetesApi(URI server, Path account) throws IOException {
         this.server = server;
         this.token = account.resolve("token");
@@ -73,11 +74,13 @@ public final class KubernetesApi implements AutoCloseable {
         this.http = client.build();
     }
 
-    /// @param environment of this process
+    /// @param environment the environment variables of this process
     public static KubernetesApi ofPod(Map<String, String> environment) throws IOException {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null || !Files.isDirectory(ACCOUNT)) {
-            throw new IOException("this is no pod with a service account: install the chart, see docs/kubernetes.md");
+            throw new IOException(
+                    "this command must run in a pod with a service account: install the Helm chart; see"
+                    + " docs/kubernetes.md");
         }
         String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         return new KubernetesApi(
@@ -101,18 +104,18 @@ public final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /// That of this pod.
+    /// Returns the namespace of this pod.
     String namespace() {
         return namespace;
     }
 
-    /// @return empty only if the API server says that this very object does not exist
+    /// @return the object; empty only if the API server confirms that this specific object does not exist
     Optional<JsonNode> find(String path) throws IOException, InterruptedException {
         Reply reply = send("GET", path, null);
         return reply.isMissing(path) ? Optional.empty() : Optional.of(reply.accepted());
     }
 
-    /// Reads a collection page by page, so only the wanted objects take memory.
+    /// Reads a collection page by page, so that only the selected objects are kept in memory.
     List<JsonNode> list(String path, Predicate<JsonNode> isWanted) throws IOException, InterruptedException {
         List<JsonNode> wanted = new ArrayList<>();
         String first = path + (path.contains("?") ? "&" : "?") + "limit=" + PAGE_ITEMS;
@@ -121,7 +124,7 @@ public final class KubernetesApi implements AutoCloseable {
             String rest = next.isEmpty() ? "" : "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8);
             JsonNode page = send("GET", first + rest, null).accepted();
             if (!page.has("items")) {
-                throw new IOException("the API server's answer to GET " + path + " is no list");
+                throw new IOException("the API server's answer to GET " + path + " is not a list");
             }
             page.path("items").valueStream().filter(isWanted).forEach(wanted::add);
             next = page.at("/metadata/continue").asString("");
@@ -129,19 +132,20 @@ public final class KubernetesApi implements AutoCloseable {
         return wanted;
     }
 
-    /// @return false if an object of that name exists
+    /// @return false if an object with the same name already exists
     boolean create(String collection, Object object) throws IOException, InterruptedException {
         return write("POST", collection, object);
     }
 
-    /// Compare-and-swap by the object's `resourceVersion`.
+    /// Replaces an object by compare-and-swap on its `resourceVersion`.
     ///
     /// @return false if the object has changed since it was read
     boolean replace(String path, JsonNode object) throws IOException, InterruptedException {
         return write("PUT", path, object);
     }
 
-    /// Does nothing if the object is gone, or another one has its name.
+    /// Deletes an object. Does nothing if the object does not exist, or if the name now belongs to an object with
+    /// a different uid.
     void delete(String path, String uid) throws IOException, InterruptedException {
         Reply reply = send("DELETE", path, Map.of("preconditions", Map.of("uid", uid)));
         if (!reply.isMissing(path) && !reply.isConflict()) {
@@ -149,7 +153,7 @@ public final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /// @return false after a conflict
+    /// @return false if the API server reports a conflict
     private boolean write(String method, String path, Object object) throws IOException, InterruptedException {
         Reply reply = send(method, path, object);
         if (reply.isConflict()) {
@@ -162,7 +166,7 @@ public final class KubernetesApi implements AutoCloseable {
     private Reply send(String method, String path, @Nullable Object body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
                 .timeout(TIMEOUT)
-                // The kubelet renews the token.
+                // The token is read for every request, because the kubelet renews it.
                 .header("Authorization", "Bearer " + Files.readString(token).strip())
                 .header("Content-Type", "application/json")
                 .method(
@@ -179,7 +183,7 @@ public final class KubernetesApi implements AutoCloseable {
                     response.statusCode(),
                     JsonMapper.shared().readTree(response.body()));
         } catch (JacksonException notJson) {
-            throw new IOException("the API server's answer to " + method + " " + path + " is no JSON", notJson);
+            throw new IOException("the API server's answer to " + method + " " + path + " is not JSON", notJson);
         } catch (IOException silent) {
             throw new IOException("the API server at " + server + " does not answer: " + silent, silent);
         }

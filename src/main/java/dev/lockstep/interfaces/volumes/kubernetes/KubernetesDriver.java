@@ -16,13 +16,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The process beside the node in each pod of the DaemonSet: the kubelet's socket, and one loop for each duty, so that
-/// a silent API server or node holds up only the duties that need it. Claims and deleted nodes are the leader's duties.
+/// The sidecar process that runs next to the node in each pod of the DaemonSet. It serves the kubelet's socket
+/// and runs a separate loop for each task, so that an unresponsive API server or node delays only the tasks that
+/// need it. Only the driver on the leader provisions claims and removes deleted nodes.
 public final class KubernetesDriver implements AutoCloseable {
-    /// Of the CSI driver and of the provisioner.
+    /// The name of the CSI driver and of the provisioner.
     static final String NAME = "csi.lockstep.dev";
 
-    /// The kubelet waits for two minutes, but shows a reason only when the call ends.
+    /// How long a mount call waits. The kubelet would wait for two minutes, but it shows the reason for a delay
+    /// only after the call has returned.
     private static final Duration MOUNT_PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration OFTEN = Duration.ofSeconds(2);
@@ -37,20 +39,23 @@ public final class KubernetesDriver implements AutoCloseable {
     private final RolloutGate gate;
     private final List<Periodic> loops;
 
-    /// Why this machine is no member, or the [Formation] has failed. Written by the loop of that.
+    /// The reason why this machine is not a member, or why the [Formation] failed. Only the formation loop writes
+    /// this field.
     private volatile Optional<String> outside = Optional.empty();
-    /// Of the loop of the uses.
+    /// Whether the existing mounts have been recorded as uses. Only the loop that reconciles uses accesses this
+    /// field.
     private boolean hasAdopted;
-    /// Of the loop of the readiness.
+    /// The line that was last written to the readiness file. Only the readiness loop accesses this field.
     private String readiness = "";
 
-    /// Where the driver runs.
+    /// The machine and the directories that the driver uses.
     ///
-    /// @param node      the name of this machine in Kubernetes
-    /// @param kubelet   the kubelet's root directory
-    /// @param handed    directory of the files for the node's container
-    /// @param run       a directory that outlasts the container, and not a reboot
-    /// @param readiness the file for the probe, which ends with the container: `ready`, or the reason
+    /// @param node the name of this machine in Kubernetes
+    /// @param kubelet the kubelet's root directory
+    /// @param handed the directory for the files that the node's container reads
+    /// @param run a directory that survives a restart of the container, but not a reboot
+    /// @param readiness the file that the readiness probe reads, which is deleted with the container; it contains
+    ///     `ready` or the reason why the pod is not ready
     public record Site(String node, Path kubelet, Path handed, Path run, Path readiness) {}
 
     @FunctionalInterface
@@ -59,7 +64,7 @@ public final class KubernetesDriver implements AutoCloseable {
         Duration round() throws IOException, InterruptedException;
     }
 
-    /// @param failed receives a defect of one of the loops
+    /// @param failed receives an unexpected exception from one of the loops
     public KubernetesDriver(
             Site site, String version, KubernetesApi api, Volumes volumes, PodNode node, Consumer<Throwable> failed)
             throws IOException {
@@ -101,13 +106,14 @@ public final class KubernetesDriver implements AutoCloseable {
         if (!line.equals(readiness)) {
             Path staged = Files.writeString(Path.of(site.readiness() + ".new"), line + "\n");
             Files.move(staged, site.readiness(), StandardCopyOption.ATOMIC_MOVE);
-            log.atInfo().addKeyValue("now", line).log("the readiness has changed");
+            log.atInfo().addKeyValue("now", line).log("the readiness of the pod changed");
             readiness = line;
         }
         return OFTEN;
     }
 
-    /// Mounts are adopted first, because reconciling deletes the recorded uses that are not held here.
+    /// Reconciles the recorded uses with the actual mounts. Existing mounts are adopted first, because
+    /// reconciling deletes every recorded use of this machine that is missing from the local list.
     private Duration reconcile() throws IOException, InterruptedException {
         mounts.releaseUnmounted();
         if (!hasAdopted) {
@@ -119,19 +125,19 @@ public final class KubernetesDriver implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Office {
+    private interface LeaderTask {
         void round() throws IOException, InterruptedException;
     }
 
-    private static Duration asLeader(PodNode node, Office office, Duration pause)
+    private static Duration asLeader(PodNode node, LeaderTask leaderTask, Duration pause)
             throws IOException, InterruptedException {
         if (node.isLeader()) {
-            office.round();
+            leaderTask.round();
         }
         return pause;
     }
 
-    /// Retries after a failure, and logs it once.
+    /// Creates a loop that retries after a failure. A failure that repeats is logged only once.
     private static Periodic loop(String name, Chore chore, Consumer<Throwable> failed) {
         AtomicReference<String> logged = new AtomicReference<>("");
         Periodic.Round round = () -> {
@@ -147,7 +153,7 @@ public final class KubernetesDriver implements AutoCloseable {
                     log.atWarn()
                             .addKeyValue("duty", name)
                             .addKeyValue("cause", cause)
-                            .log("a duty has failed, and is retried");
+                            .log("a background task failed and will be retried");
                 }
                 return Optional.of(OFTEN);
             }

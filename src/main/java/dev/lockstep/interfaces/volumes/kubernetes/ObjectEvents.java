@@ -8,15 +8,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Writes the Events that `kubectl describe` shows. An object gets one Event of each reason in a period: the Event's
-/// name has the number of the period, so a second controller adds none. One thread.
+/// Writes the Kubernetes Events that `kubectl describe` shows. An object gets at most one Event per reason in
+/// each period. The name of an Event contains the number of the period, so a second controller cannot add a
+/// duplicate. Used by a single thread.
 final class ObjectEvents {
-    /// Kubernetes deletes an Event after an hour.
+    /// The interval at which an Event is repeated. Events have to be repeated because Kubernetes deletes them
+    /// after an hour.
     private static final Duration PERIOD = Duration.ofMinutes(10);
 
     private final KubernetesApi api;
     private final InstantSource clock;
-    /// The periods of the Events that are known to exist, by name; only of the current period.
+    /// Maps the name of each Event that is known to exist to its period. Only Events of the current period are
+    /// kept.
     private final Map<String, Long> written = new HashMap<>();
 
     ObjectEvents(KubernetesApi api, InstantSource clock) {
@@ -24,12 +27,12 @@ final class ObjectEvents {
         this.clock = clock;
     }
 
-    /// @param about an ObjectReference
+    /// @param about an ObjectReference to the object that the Event describes
     void warn(Map<String, String> about, String reason, String message) throws IOException, InterruptedException {
         write("Warning", about, reason, message);
     }
 
-    /// @param about an ObjectReference
+    /// @param about an ObjectReference to the object that the Event describes
     void note(Map<String, String> about, String reason, String message) throws IOException, InterruptedException {
         write("Normal", about, reason, message);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// A PersistentVolume of this driver, as the API server has sent it.
+/// A PersistentVolume of this driver, as received from the Kubernetes API server.
 record PersistentVolume(JsonNode object) {
     static final String COLLECTION = "/api/v1/persistentvolumes";
 
@@ -20,7 +20,8 @@ record PersistentVolume(JsonNode object) {
                 .toList();
     }
 
-    /// The object to create. Kubernetes binds it to the claim.
+    /// Returns the definition of a new PersistentVolume for a claim. Kubernetes binds the new object to the
+    /// claim.
     static Map<String, Object> describe(Claim claim, JsonNode storageClass, VolumeName volume) {
         Map<String, Object> source = Map.of(
                 "driver", KubernetesDriver.NAME,
@@ -57,12 +58,13 @@ record PersistentVolume(JsonNode object) {
         return COLLECTION + "/" + name();
     }
 
-    /// The name of its volume. If a person wrote the object, it may be malformed.
+    /// Returns the name of the Lockstep volume. The name may be malformed if the object was written by hand.
     String handle() {
         return object.at("/spec/csi/volumeHandle").asString("");
     }
 
-    /// Whether its claim is deleted, and its files are to follow. Never for an object that a person wrote.
+    /// Returns whether the claim was deleted and the reclaim policy requires the files to be deleted too. Always
+    /// returns false for a PersistentVolume that this driver did not provision.
     boolean isToBeRemoved() {
         return object.at("/status/phase").asString("").equals("Released")
                 && object.at("/spec/persistentVolumeReclaimPolicy").asString("").equals("Delete")
@@ -70,7 +72,7 @@ record PersistentVolume(JsonNode object) {
                 && !object.path("metadata").hasNonNull("deletionTimestamp");
     }
 
-    /// An ObjectReference.
+    /// Returns a Kubernetes ObjectReference to this PersistentVolume.
     Map<String, String> reference() {
         return Map.of("apiVersion", "v1", "kind", "PersistentVolume", "name", name(), "uid", uid());
     }

@@ -21,8 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Mounts volumes for the pods of this machine. A use is recorded before its mount is made, and released after that has
-/// ended; its id is the mount's target. Thread-safe: a second call for a target that is being changed is refused.
+/// Mounts volumes for the pods on this machine. A use is recorded before the volume is mounted, and is released
+/// after the volume is unmounted. The id of the use is the target path of the mount. Thread-safe: a call is
+/// refused while another call for the same target is in progress.
 final class PodMounts {
     private static final Logger log = LoggerFactory.getLogger(PodMounts.class);
 
@@ -32,7 +33,8 @@ final class PodMounts {
     private final Duration patience;
     private final Set<Path> changing = ConcurrentHashMap.newKeySet();
 
-    /// @param patience of one call; then the kubelet writes the reason into the pod's events, and calls again
+    /// @param patience how long one call may wait; after a timeout, the kubelet writes the reason to the pod's
+    ///     events and calls again
     PodMounts(Volumes volumes, Mounts uses, BindMounts kernel, Duration patience) {
         this.volumes = volumes;
         this.uses = uses;
@@ -43,8 +45,8 @@ final class PodMounts {
     void publish(Publication wanted) throws StatusException, IOException, InterruptedException {
         Path target = real(wanted.target())
                 .orElseThrow(() -> Status.FAILED_PRECONDITION
-                        .withDescription("the driver sees no directory above " + wanted.target()
-                                + ": check kubeletDirectory of the chart")
+                        .withDescription("the driver cannot find the parent directory of " + wanted.target()
+                                + ": check the value kubeletDirectory in the Helm chart")
                         .asException());
         begin(target);
         try {
@@ -53,7 +55,7 @@ final class PodMounts {
                 mount(wanted, target);
             } else if (!satisfies(bound.get(), wanted)) {
                 throw Status.ALREADY_EXISTS
-                        .withDescription(target + " is mounted already, from another volume or with other options")
+                        .withDescription(target + " is already mounted from another volume or with other options")
                         .asException();
             }
         } finally {
@@ -97,13 +99,14 @@ final class PodMounts {
                     .asException();
         } catch (IOException notNow) {
             throw Status.UNAVAILABLE
-                    .withDescription("the volume " + wanted.volume() + " waits for this machine's node, which may be"
-                            + " starting, catching up or cut off: " + notNow.getMessage())
+                    .withDescription("the volume " + wanted.volume() + " is waiting for this machine's node, which"
+                            + " may be starting, catching up or disconnected: " + notNow.getMessage())
                     .asException();
         }
     }
 
-    /// Asks no node, so it also succeeds for a volume that does not exist: a refusal would keep the pod for ever.
+    /// Unmounts a volume without contacting the node. Succeeds even if the volume does not exist, because an
+    /// error would prevent the deletion of the pod indefinitely.
     void unpublish(VolumeName volume, Path given) throws StatusException, IOException, InterruptedException {
         Optional<Path> found = real(given);
         Path target = found.orElse(given);
@@ -122,8 +125,8 @@ final class PodMounts {
         }
     }
 
-    /// Releases the uses whose mounts are gone: the driver was killed between two steps, or somebody has unmounted
-    /// them.
+    /// Releases the uses that have no mount. Such uses remain if the driver was killed between two steps, or if
+    /// somebody unmounted a volume manually.
     void releaseUnmounted() throws IOException, InterruptedException {
         for (Mounts.Held held : uses.held()) {
             Path target = Path.of(held.id());
@@ -139,9 +142,9 @@ final class PodMounts {
         }
     }
 
-    /// Records a use for each mount that has none, as after the loss of the local list.
+    /// Records a use for each mount that has none, for example after the local list of uses was lost.
     ///
-    /// @param pods the kubelet's directory with the targets, which all have the name `mount`
+    /// @param pods the kubelet's directory that contains the mount targets, each of which is named `mount`
     void adoptMounted(Path pods) throws IOException {
         List<Volume> known = volumes.list();
         for (Bound bound : kernel.all()) {
@@ -157,7 +160,8 @@ final class PodMounts {
         }
     }
 
-    /// If the pod ends meanwhile, [#releaseUnmounted] releases the use.
+    /// Records a use for an existing mount. If the pod stops in the meantime, [#releaseUnmounted] releases the
+    /// use.
     private void adopt(Volume volume, Path target) throws IOException {
         String id = target.toString();
         String user = volume.uses().stream()
@@ -176,12 +180,13 @@ final class PodMounts {
     private void begin(Path target) throws StatusException {
         if (!changing.add(target)) {
             throw Status.ABORTED
-                    .withDescription("another call for " + target + " is under way")
+                    .withDescription("another call for " + target + " is in progress")
                     .asException();
         }
     }
 
-    /// @return as the kernel names the target; empty if its parent does not exist
+    /// @return the path of the target as the kernel reports it, without symlinks; empty if its parent does not
+    ///     exist
     private static Optional<Path> real(Path target) throws IOException {
         Path parent = target.resolveSibling("");
         return Files.isDirectory(parent)

@@ -3,37 +3,39 @@ package dev.lockstep.interfaces.volumes.kubernetes;
 import java.io.IOException;
 import java.util.List;
 
-/// The node in this pod, beyond its volumes. Calls throw an `IOException` with a line for people if it does not answer.
-/// Thread-safe.
+/// The operations of the Lockstep node in this pod that are not about volumes. If the node does not respond, the
+/// methods throw an `IOException` with a one-line message for the user. Thread-safe.
 public interface PodNode {
-    /// The node does not run, as at each start of the pod.
+    /// Thrown if the node is not running, which is normal while the pod starts.
     final class NotRunning extends IOException {
         public NotRunning(IOException cause) {
-            super("Lockstep's node on this machine does not run; see the log of the container \"node\"", cause);
+            super("the Lockstep node on this machine is not running; see the log of the container \"node\"", cause);
         }
     }
 
-    /// @param isReader whether it neither votes nor is about to
+    /// @param isReader whether the member is a reader, which neither votes nor is being promoted to voter
     record Colleague(String name, boolean votes, boolean isReader) {}
 
-    /// @param isReady   as `/readyz`
-    /// @param hasJoined whether its folder has been complete since it joined
+    /// @param isReady the result of the node's `/readyz` endpoint
+    /// @param hasJoined whether the node has finished joining, which requires a complete folder
     record Condition(boolean isReady, boolean hasJoined, long commitIndex) {}
 
-    /// Whether the disk has the state or the folder of a member. Needs no running node.
+    /// Returns whether the disk contains the state or the folder of a member. Works while the node is down.
     boolean hasBeenMember() throws IOException;
 
     boolean isLeader() throws IOException, InterruptedException;
 
     Condition condition() throws IOException, InterruptedException;
 
-    /// Whether the folder has every commit up to the log index, except files that cannot be written.
+    /// Returns whether the folder contains every commit up to the log index, except for files that cannot be
+    /// written.
     boolean hasPlaced(long logIndex) throws IOException, InterruptedException;
 
-    /// All members, including this one.
+    /// Returns all members, including this node.
     List<Colleague> colleagues() throws IOException, InterruptedException;
 
-    /// Refuses if the majority or the last copy of a file would be lost.
+    /// Removes a member from the cluster. Refuses if the cluster would lose its majority or the last copy of a
+    /// file.
     void remove(String member) throws IOException, InterruptedException;
 
     /// Returns once the changes at and below a path of the folder are committed.

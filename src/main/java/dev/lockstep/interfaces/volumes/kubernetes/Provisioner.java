@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Gives each waiting claim a volume and a PersistentVolume, and removes both when the claim is deleted. Every step is
-/// idempotent, so a round may break off anywhere, and an old leader may run one beside the new leader. One thread.
+/// Creates a volume and a PersistentVolume for each waiting claim, and removes both when the claim is deleted.
+/// Every step is idempotent. A round may therefore be interrupted at any point, and a former leader may run a
+/// round at the same time as the new leader. Used by a single thread.
 ///
-/// A claim takes over the volume of an earlier claim of its name if that is live and has no PersistentVolume, as after
-/// `lockstep volumes restore`.
+/// A claim takes over the volume of an earlier claim with the same name if that volume is live and has no
+/// PersistentVolume. This is the case after `lockstep volumes restore`.
 final class Provisioner {
     private static final Logger log = LoggerFactory.getLogger(Provisioner.class);
 
@@ -35,7 +36,8 @@ final class Provisioner {
         this.events = new ObjectEvents(api, clock);
     }
 
-    /// The failure of one claim or volume becomes its Event, and holds up no other.
+    /// Processes all claims and volumes once. A failure is reported as an Event on the affected object, and does
+    /// not block the other objects.
     void round() throws IOException, InterruptedException {
         List<Claim> waiting = Claim.waiting(api);
         List<PersistentVolume> existing = PersistentVolume.list(api);
@@ -61,12 +63,12 @@ final class Provisioner {
         try {
             events.warn(about, reason, String.valueOf(failure.getMessage()));
         } catch (IOException unwritten) {
-            // A namespace that is being deleted takes no Events.
+            // Kubernetes rejects new Events in a namespace that is being deleted.
             log.atWarn()
                     .addKeyValue("object", about.get("name"))
                     .addKeyValue("message", failure.getMessage())
                     .addKeyValue("cause", unwritten.getMessage())
-                    .log("an Event cannot be written");
+                    .log("a Kubernetes Event could not be written");
         }
     }
 
@@ -91,18 +93,21 @@ final class Provisioner {
         TopDirectory.openIfNew(volumes.directory(volume));
         node.commit(volume.path());
         if (api.create(PersistentVolume.COLLECTION, PersistentVolume.describe(claim, storageClass, volume))) {
-            log.atInfo().addKeyValue("volume", volume.text()).log("a claim has got its volume");
+            log.atInfo().addKeyValue("volume", volume.text()).log("provisioned a volume for a claim");
             events.note(
                     claim.reference(),
                     "ProvisioningSucceeded",
-                    (volume.equals(claim.newVolume()) ? "made the volume " : "took over the volume ") + volume.text());
+                    (volume.equals(claim.newVolume()) ? "created the volume " : "took over the volume ")
+                            + volume.text());
         }
     }
 
-    /// The claim may have been served and deleted since it was listed. Its volume must then stay restorable.
+    /// Creates a volume, unless it was removed. Another controller may have served the claim since it was listed,
+    /// and the claim may have been deleted again. The removed volume must then remain restorable.
     private void create(VolumeName volume, Claim claim) throws IOException {
         if (volumes.find(volume).filter(one -> one.state() != Volume.State.LIVE).isPresent()) {
-            throw new IOException("the volume " + volume + " was removed: lockstep volumes restore " + volume);
+            throw new IOException(
+                    "the volume " + volume + " was removed; to restore it, run lockstep volumes restore " + volume);
         }
         volumes.create(volume, claim.labels());
     }
@@ -113,11 +118,12 @@ final class Provisioner {
                         || !one.getValue().asString("").matches("true|false"))
                 .findFirst()
                 .map(wrong -> "the storage class has the parameter " + wrong.getKey() + ": " + wrong.getValue()
-                        + "; Lockstep knows only " + Publication.STALE_START + " and " + Volumes.ORDERED
-                        + ", with \"true\" or \"false\"");
+                        + "; Lockstep supports only " + Publication.STALE_START + " and " + Volumes.ORDERED
+                        + ", with the value \"true\" or \"false\"");
     }
 
-    /// Of several volumes, that of the newest claim.
+    /// Finds a volume of an earlier claim that this claim can take over. If there are several, returns the volume
+    /// of the newest claim.
     private Optional<VolumeName> earlier(Claim claim, List<PersistentVolume> existing)
             throws IOException, InterruptedException {
         return volumes.list().stream()
@@ -131,10 +137,12 @@ final class Provisioner {
                 .map(Volume::name);
     }
 
-    /// The volume is removed first, so the PersistentVolume remains as the reminder of unfinished work.
+    /// Removes the volume first and the PersistentVolume last, so that a later round retries an interrupted
+    /// removal.
     private void remove(PersistentVolume released, List<PersistentVolume> existing)
             throws IOException, InterruptedException {
-        // The list may be minutes old: the policy may be Retain by now, or the volume removed and restored.
+        // The object is read again because the list may be minutes old. In that time, the policy may have changed
+        // to Retain, or the volume may have been removed and restored.
         boolean isStillDue = api.find(released.path())
                 .map(PersistentVolume::new)
                 .filter(now -> now.uid().equals(released.uid()) && now.isToBeRemoved())

@@ -12,11 +12,12 @@ import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
 
-/// A checked NodePublishVolume request. The codes of its refusals are those of the CSI specification.
+/// A validated NodePublishVolume request. Invalid requests are refused with the status codes of the CSI
+/// specification.
 ///
-/// @param group      the pod's `fsGroup`
-/// @param user       the pod, for people
-/// @param mayBeStale whether the pod starts without a majority
+/// @param group the pod's `fsGroup`
+/// @param user a human-readable name for the pod
+/// @param mayBeStale whether the pod may start on stale files if no majority is reachable
 record Publication(
         VolumeName volume,
         Path target,
@@ -24,7 +25,7 @@ record Publication(
         OptionalInt group,
         String user,
         boolean mayBeStale) {
-    /// The parameter of a storage class.
+    /// The name of the storage class parameter that allows pods to start without a majority.
     static final String STALE_START = "staleStart";
 
     static final String UNKNOWN_USER = "a pod";
@@ -41,7 +42,7 @@ record Publication(
         }
         boolean isReadOnly = isReadOnly(capability.getAccessMode().getMode()) || request.getReadonly();
         if (capability.hasBlock() || !capability.getMount().getFsType().isEmpty()) {
-            throw unsupported("a volume of Lockstep is a directory: it is no block device, and has no fsType");
+            throw unsupported("a Lockstep volume is a directory: it cannot be a block device or have an fsType");
         }
         Map<String, String> context = request.getVolumeContextMap();
         String pod = context.get("csi.storage.k8s.io/pod.name");
@@ -73,7 +74,7 @@ record Publication(
         if (!text.startsWith("/")
                 || text.contains("\0")
                 || Path.of(text).normalize().getNameCount() == 0) {
-            throw invalid("target_path is required, as an absolute path");
+            throw invalid("target_path is required and must be an absolute path");
         }
         return Path.of(text).normalize();
     }
@@ -84,7 +85,7 @@ record Publication(
             case MULTI_NODE_READER_ONLY -> true;
             case UNKNOWN -> throw invalid("volume_capability.access_mode is required");
             case SINGLE_NODE_WRITER, UNRECOGNIZED ->
-                throw unsupported("Lockstep cannot keep other nodes from a volume: the first access mode of the"
+                throw unsupported("Lockstep cannot restrict a volume to one node: the first access mode of the"
                         + " PersistentVolume must be ReadWriteMany or ReadOnlyMany");
         };
     }
@@ -93,9 +94,10 @@ record Publication(
             throws StatusException {
         Set<Restriction> all = isReadOnly ? EnumSet.of(Restriction.READ_ONLY) : EnumSet.noneOf(Restriction.class);
         for (String option : mount.getMountFlagsList()) {
-            // Options may contain passwords, so the message names only the known ones.
+            // Mount options may contain passwords, so the message lists the supported options instead of the
+            // rejected option.
             all.add(Restriction.of(option)
-                    .orElseThrow(() -> invalid("a mount option is none of "
+                    .orElseThrow(() -> invalid("unsupported mount option; the supported options are "
                             + Arrays.stream(Restriction.values())
                                     .map(known -> known.option)
                                     .toList())));
@@ -108,7 +110,7 @@ record Publication(
             return OptionalInt.empty();
         }
         if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
-            throw invalid("volume_mount_group is not the number of a group: " + text);
+            throw invalid("volume_mount_group is not a numeric group id: " + text);
         }
         return OptionalInt.of(Integer.parseInt(text));
     }

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whether a rollout may stop the next node: this one is ready, votes unless three others do, and has placed
-/// the files that were committed when it became ready. Later commits do not count, or a busy folder would never be
-/// ready. One thread.
+/// Decides whether a rolling update may stop the next node. This node must be ready, and must be a voter unless
+/// three other nodes vote. It must also have placed the files that were committed when it became ready. Later
+/// commits are not required, because a busy folder would otherwise never be ready. Used by a single thread.
 final class RolloutGate {
-    /// As many as `lockstep up` keeps.
+    /// The number of voters that `lockstep up` maintains.
     private static final int VOTERS = 3;
 
     private static final long UNKNOWN = -1;
@@ -22,7 +22,7 @@ final class RolloutGate {
         this.name = name;
     }
 
-    /// @return a line for people; empty if the rollout may continue
+    /// @return a one-line reason for the user why the rollout has to wait; empty if the rollout may continue
     Optional<String> obstacle() throws InterruptedException {
         try {
             return ask();
@@ -36,10 +36,10 @@ final class RolloutGate {
         PodNode.Condition condition = node.condition();
         if (!condition.isReady() || !condition.hasJoined()) {
             awaitedIndex = UNKNOWN;
-            return Optional.of("the node sees no majority, or is catching up");
+            return Optional.of("the node cannot reach a majority, or is catching up");
         }
         if (!hasRole(node.colleagues())) {
-            return Optional.of("the node does not vote yet");
+            return Optional.of("the node is not a voter yet");
         }
         if (awaitedIndex == UNKNOWN) {
             awaitedIndex = condition.commitIndex();
@@ -48,8 +48,8 @@ final class RolloutGate {
     }
 
     private boolean hasRole(List<PodNode.Colleague> members) {
-        boolean isSeatFree = members.stream().filter(PodNode.Colleague::votes).count() < VOTERS;
+        boolean isVoterNeeded = members.stream().filter(PodNode.Colleague::votes).count() < VOTERS;
         return members.stream()
-                .anyMatch(one -> one.name().equals(name) && (one.votes() || (one.isReader() && !isSeatFree)));
+                .anyMatch(one -> one.name().equals(name) && (one.votes() || (one.isReader() && !isVoterNeeded)));
     }
 }

@@ -7,7 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// Sets the rights of a volume's own directory, never of its files. The node replicates them like any change.
+/// Sets the permissions of a volume's top-level directory, but never of the files inside it. The node replicates
+/// the new permissions like any other change.
 final class TopDirectory {
     private static final int MODE_BITS = 07777;
     private static final int NEW = 0755;
@@ -16,7 +17,8 @@ final class TopDirectory {
 
     private TopDirectory() {}
 
-    /// Lets pods of any user write. A directory that has files, or other rights than a new one, stays as it is.
+    /// Makes a new volume writable for pods of any user. The directory is left unchanged if it contains files or
+    /// if its mode is not the default for a new directory.
     static void openIfNew(Path top) throws IOException {
         try (Stream<Path> entries = Files.list(top)) {
             if (mode(top) == NEW && entries.findAny().isEmpty()) {
@@ -25,7 +27,7 @@ final class TopDirectory {
         }
     }
 
-    /// Gives it to a pod's `fsGroup`, which new files then inherit.
+    /// Assigns the directory to a pod's `fsGroup` and sets the setgid bit, so that new files inherit the group.
     static void giveTo(Path top, int group) throws IOException {
         if ((int) Files.getAttribute(top, "unix:gid", NOFOLLOW_LINKS) != group) {
             Files.setAttribute(top, "unix:gid", group, NOFOLLOW_LINKS);

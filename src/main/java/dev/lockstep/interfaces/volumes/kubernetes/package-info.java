@@ -1,8 +1,9 @@
-/// Volumes for Kubernetes, in one process beside the node of each machine. In: the kubelet's calls (CSI), and claims,
-/// pods and nodes from the API server. Out: bind mounts, PersistentVolumes, events, and the files by which the node's
-/// container enters the cluster. Serves them with the gRPC and Netty that Ratis brings along.
+/// Provides volumes for Kubernetes, in one process next to the node on each machine. In: the kubelet's CSI calls,
+/// and claims, pods and nodes from the API server. Out: bind mounts, PersistentVolumes, Events, and the files
+/// that the node's container needs to found or join the cluster. The CSI calls are served with the gRPC and
+/// Netty libraries that Ratis bundles.
 ///
-/// [dev.lockstep.interfaces.volumes.kubernetes.KubernetesDriver] wires the parts.
+/// [dev.lockstep.interfaces.volumes.kubernetes.KubernetesDriver] connects the components.
 ///
 /// May use `linux`, `state`, `volumes` and `wire`.
 @NullMarked

@@ -18,7 +18,7 @@ final class CatchUpProgressTest {
     }
 
     @Test
-    void estimateLeavesOutTheWaitBeforeTheFirstFile() {
+    void estimateExcludesTheWaitBeforeTheFirstFile() {
         assertThat(at(0, 0).secondsLeft()).isNull();
         assertThat(at(20, 0).secondsLeft()).isNull();
         assertThat(at(25, 100)).isEqualTo(new CatchUpStatus(100, 1000, 800_000, 8_000_000, 45L));

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A machine with a plug-in, for which the test plays the engine and the kernel's `/proc`. The machines `web1` and
-/// `web2` share one real node, which each sees under its own name.
+/// A simulated machine that runs the plug-in. The test plays the Docker engine and provides the kernel's `/proc`.
+/// The machines `web1` and `web2` share one real node, and each machine sees that node under its own name.
 final class DockerHost implements AutoCloseable {
     private final String name;
     private final Path home;
@@ -41,7 +41,7 @@ final class DockerHost implements AutoCloseable {
         this.home = parent.resolve(name);
         this.folder = folder;
         this.node = renamed(real);
-        // The folder is on a disk of its own, of which a directory is mounted.
+        // The mount table puts the folder on a separate disk, and mounts only a subdirectory of that disk.
         write("proc/self/mountinfo", """
                 20 1 8:1 / / rw - ext4 /dev/sda1 rw
                 21 20 8:2 /pool\\040one %s rw - ext4 /dev/sda2 rw
@@ -76,7 +76,7 @@ final class DockerHost implements AutoCloseable {
         plugin.start(socket());
     }
 
-    /// Not started.
+    /// Creates another plug-in for this machine without starting it.
     DockerPlugin another(Duration patience) {
         RunningContainers containers = new RunningContainers(home.resolve("proc"), home.resolve("docker"));
         return new DockerPlugin(node, home.resolve("run"), Optional.of(folder), containers, patience, defects::add);
@@ -90,7 +90,7 @@ final class DockerHost implements AutoCloseable {
         isNodeDown = isDown;
     }
 
-    /// How often a call of the engine has found the node down.
+    /// Returns how often a call from the engine found that the node was down.
     int unansweredRequests() {
         return unansweredRequests.get();
     }
@@ -99,7 +99,8 @@ final class DockerHost implements AutoCloseable {
         hasMajority = false;
     }
 
-    /// @param roots the directories that it has mounted, each as its device and its path there
+    /// @param roots the directories that the container has mounted, each as a device number and a path on that
+    ///     device
     void runContainer(int pid, @Nullable String container, String... roots) throws IOException {
         String id = "%012x".formatted(pid) + "f".repeat(52);
         if (container != null) {
@@ -125,7 +126,7 @@ final class DockerHost implements AutoCloseable {
         Files.writeString(file, text);
     }
 
-    /// A call that has to succeed.
+    /// Makes a plug-in call, and asserts that it succeeds.
     JsonNode call(String call, String volume, String id) throws IOException {
         JsonNode answer = ask(call, Map.of("Name", volume, "ID", id));
         assertThat(answer.has("Err")).as(answer.toString()).isFalse();
@@ -136,7 +137,7 @@ final class DockerHost implements AutoCloseable {
         return call(call, volume, "");
     }
 
-    /// @return empty if the call succeeds
+    /// @return the error message of the call; empty if the call succeeds
     String refusal(String call, String volume) throws IOException {
         return ask(call, Map.of("Name", volume, "ID", "refused")).path("Err").asString("");
     }
@@ -147,9 +148,9 @@ final class DockerHost implements AutoCloseable {
         return JsonMapper.shared().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
     }
 
-    /// With an empty `Host`, as Docker 20.10 sends it.
+    /// Sends a raw request with an empty `Host` header, as Docker 20.10 does.
     ///
-    /// @return the answer with its headers
+    /// @return the response, including its headers
     String send(String path, String body) throws IOException {
         try (SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
             String request = "POST %s HTTP/1.1\r\nHost: \r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"

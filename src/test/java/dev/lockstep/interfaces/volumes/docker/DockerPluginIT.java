@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Docker's protocol on the sockets of two plug-ins beside a real node. `scripts/tests/docker_volumes.sh` has real
-/// engines.
+/// Tests Docker's plug-in protocol on the sockets of two plug-ins that use one real node.
+/// `scripts/tests/docker_volumes.sh` tests the plug-in with real Docker engines.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class DockerPluginIT {
     private static final String ON_DISK = "8:2 /pool\\040one/volumes/";
@@ -102,7 +102,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void pluginIsAGlobalVolumeDriverForItsOwnUserAlone() throws IOException {
+    void pluginIsGlobalVolumeDriverWithPrivateSocket() throws IOException {
         assertThat(web1.send("/Plugin.Activate", "")).endsWith("{\"Implements\":[\"VolumeDriver\"]}");
         assertThat(web1.call("Capabilities", "").at("/Capabilities/Scope").asString())
                 .isEqualTo("global");
@@ -111,7 +111,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void volumeOfOneMachineIsMountedAndRemovedOnAnotherAndEachCallCanBeRepeated() throws IOException {
+    void anotherMachineCanMountAndRemoveVolumeWithIdempotentCalls() throws IOException {
         new Volumes(api).create(new VolumeName("shop/claim-1a2b3c4d"), Map.of());
         createWithFile("uploads");
         web2.call("Create", "uploads");
@@ -128,31 +128,31 @@ final class DockerPluginIT {
             web2.call(call, "uploads", "a");
         }
         assertThat(listed(web1)).doesNotContain("uploads");
-        assertThat(web1.refusal("Get", "uploads")).contains("no volume is called uploads");
+        assertThat(web1.refusal("Get", "uploads")).contains("there is no volume named uploads");
         assertThat(web1.refusal("Mount", "uploads")).contains("lockstep volumes restore uploads");
         await().until(() -> Files.notExists(directory("uploads")));
     }
 
     @Test
-    void mistakesGetOneLineAndCreateNothing() throws IOException {
+    void invalidRequestsReturnOneLineErrorAndCreateNothing() throws IOException {
         for (String name : List.of("", "../etc", ".records", "a/b", "two\nlines", "a".repeat(300))) {
-            assertThat(web1.refusal("Create", name)).matches("no volume .*can be called .*");
+            assertThat(web1.refusal("Create", name)).matches("invalid volume name .*");
         }
         Map<Map<String, String>, String> wrong = Map.of(
                 Map.of("size\n", "1G"), "unknown option size ; the options are staleStart=true and ordered=true",
-                Map.of("staleStart", "yes"), "the option staleStart is true or false, not 'yes'");
+                Map.of("staleStart", "yes"), "the option staleStart must be true or false, not 'yes'");
         for (Map.Entry<Map<String, String>, String> options : wrong.entrySet()) {
             JsonNode answer = web1.ask("Create", Map.of("Name", "wrong", "Opts", options.getKey()));
             assertThat(answer.path("Err").asString()).isEqualTo(options.getValue());
         }
-        assertThat(web1.refusal("Mount", "wrong")).contains("no volume is called wrong");
+        assertThat(web1.refusal("Mount", "wrong")).contains("there is no volume named wrong");
         assertThat(directory("wrong")).doesNotExist();
-        assertThat(web1.send("/VolumeDriver.Create", "{")).contains("a call is JSON");
+        assertThat(web1.send("/VolumeDriver.Create", "{")).contains("the request must be JSON");
         assertThat(web1.send("/NetworkDriver.Join", "{}")).startsWith("HTTP/1.1 404 ");
     }
 
     @Test
-    void orderedVolumeIsListedOnceAndKeepsTheOtherLines() throws IOException {
+    void orderedVolumeIsAppendedToOrderedListOnlyOnce() throws IOException {
         Path list = Files.writeString(folder.resolve(".lockstepordered"), "maildir/");
         await().until(() -> api.read(".lockstepordered", NodeApi.Reading.AGREED).isPresent());
         for (DockerHost host : List.of(web1, web2)) {
@@ -163,7 +163,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void volumeIsNotRemovedWhileAContainerOfAnotherMachineHasIt() throws IOException {
+    void volumeIsNotRemovedWhileContainerOnAnotherMachineUsesIt() throws IOException {
         createWithFile("photos");
         web2.call("Mount", "photos", "a");
         assertThat(web1.refusal("Remove", "photos")).contains("a starting container on web2");
@@ -172,7 +172,7 @@ final class DockerPluginIT {
         web2.runContainer(101, null, ON_DISK + "photos/thumbnails");
         web2.runContainer(102, "of-another-volume", ON_DISK + "photos2");
         web2.runContainer(103, "on-another-disk", "8:1 /pool\\040one/volumes/photos");
-        // The calls of `docker cp`.
+        // `docker cp` makes these two calls, and reuses the mount id of the container.
         web2.call("Mount", "photos", "a");
         web2.call("Unmount", "photos", "a");
         awaitUses("photos", "container gallery on web2", "container 000000000065 on web2");
@@ -186,7 +186,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void briefContainerLeavesTheUseOfOneThatIsStillStarting() throws IOException {
+    void volumeRemainsInUseByStartingContainerAfterAnotherContainerExits() throws IOException {
         createWithFile("queue");
         web2.call("Mount", "queue", "slow");
         web2.call("Mount", "queue", "brief");
@@ -202,7 +202,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void containerWithTwoMountsOfAVolumeIsOneUse() throws IOException {
+    void containerThatMountsVolumeTwiceIsRecordedOnce() throws IOException {
         createWithFile("twice");
         web2.call("Mount", "twice", "a");
         web2.call("Mount", "twice", "b");
@@ -211,7 +211,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void containerWhoseUseIsLostCountsAgain() throws IOException {
+    void unrecordedRunningContainerIsDetectedAfterPluginRestart() throws IOException {
         createWithFile("found");
         web2.runContainer(100, "app", ON_DISK + "found");
         web2.start(VolumeDriver.MOUNT_PATIENCE);
@@ -220,7 +220,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void usesOutlastThePluginAndEndWithoutAnUnmount() throws IOException {
+    void volumeRemainsInUseAcrossPluginRestartUntilContainerExits() throws IOException {
         createWithFile("state");
         web2.call("Mount", "state", "a");
         web2.runContainer(100, "app", ON_DISK + "state");
@@ -237,7 +237,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void withoutItsNodeThePluginFindsVolumesAndUnmountsButAMountWaits() throws Exception {
+    void lookupAndUnmountWorkWhileNodeIsDownButMountWaits() throws Exception {
         createWithFile("pages");
         Files.createDirectory(directory("unrecorded"));
         web1.call("Mount", "pages", "a");
@@ -245,7 +245,7 @@ final class DockerPluginIT {
         web1.start(VolumeDriver.MOUNT_PATIENCE);
 
         assertThat(web1.call("Get", "pages").at("/Volume/Name").asString()).isEqualTo("pages");
-        assertThat(web1.refusal("Get", "unrecorded")).contains("no volume is called");
+        assertThat(web1.refusal("Get", "unrecorded")).contains("there is no volume named");
         assertThat(listed(web1)).contains("pages").doesNotContain("unrecorded");
         web1.call("Unmount", "pages", "a");
         assertThat(web1.refusal("Remove", "pages")).isEqualTo("no node answers");
@@ -259,12 +259,12 @@ final class DockerPluginIT {
     }
 
     @Test
-    void mountGivesUpWithTheReasonUnlessItMayBeStale() throws IOException {
+    void mountWithoutMajorityFailsWithReasonUnlessStaleStartIsSet() throws IOException {
         web1.call("Create", "strict");
         web1.ask("Create", Map.of("Name", "stale", "Opts", Map.of("staleStart", "true")));
         web1.start(Duration.ofMillis(300));
         web1.loseMajority();
-        assertThat(web1.refusal("Mount", "strict")).contains("waits for a majority");
+        assertThat(web1.refusal("Mount", "strict")).contains("is waiting for a majority");
         web1.call("Mount", "stale", "a");
         web1.setNodeDown(true);
         assertThat(web1.refusal("Mount", "strict")).isEqualTo("no node answers");
@@ -280,9 +280,10 @@ final class DockerPluginIT {
         }
     }
 
-    /// As the engine does it before it creates a container. The copy takes as long as a few commits.
+    /// Copies files into the volume if it is empty, as the Docker engine does before it creates a container. The
+    /// copy takes as long as several commits.
     ///
-    /// @return whether this machine has copied
+    /// @return a task that reports whether this machine copied the files
     private static Callable<Boolean> populating(DockerHost host, String volume) {
         return () -> {
             host.call("Mount", volume, "id of " + host.socket());
@@ -299,7 +300,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void machineThatFailsDuringItsTurnDelaysOthersOnlyForAWhile() throws IOException {
+    void machineThatFailsWhileFillingVolumeDelaysOtherMountsOnlyTemporarily() throws IOException {
         web1.call("Create", "empty");
         web1.call("Mount", "empty", "a");
         web1.close();
@@ -310,11 +311,11 @@ final class DockerPluginIT {
     }
 
     @Test
-    void socketOfAKilledPluginIsReplacedButNoOtherFile() throws IOException {
+    void pluginReplacesStaleSocketButNotActiveSocketOrRegularFile() throws IOException {
         try (DockerPlugin second = web1.another(Duration.ZERO)) {
             assertThatThrownBy(() -> second.start(web1.socket())).hasMessageEndingWith("already");
             Path file = Files.writeString(web1.socket().resolveSibling("notes"), "text");
-            assertThatThrownBy(() -> second.start(file)).hasMessageContaining("is no socket");
+            assertThatThrownBy(() -> second.start(file)).hasMessageContaining("is not a socket");
         }
         web1.call("List", "");
         web1.close();

@@ -22,8 +22,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An API server without controllers: objects by path, with conflicts, preconditions, and pages of two objects.
-/// Claims of all namespaces are kept at the path that lists them.
+/// A fake Kubernetes API server without controllers. It stores objects by path, and supports conflicts,
+/// preconditions and pagination with two objects per page. The claims of all namespaces are stored under the path
+/// that lists them.
 final class FakeApiServer implements AutoCloseable {
     private static final int PAGE_ITEMS = 2;
     private static final Set<String> COLLECTIONS = Set.of("pods", "persistentvolumes", "persistentvolumeclaims");
@@ -61,17 +62,17 @@ final class FakeApiServer implements AutoCloseable {
         objects.remove(path);
     }
 
-    /// The stored objects themselves, which a test may change.
+    /// Returns the stored objects of a collection without copying them, so that a test can modify them.
     synchronized List<ObjectNode> all(String collection) {
         return List.copyOf(objects.subMap(collection + "/", collection + "0").values());
     }
 
-    /// @param request as in `GET /api/v1/nodes/m1`
+    /// @param request the method and the path, such as `GET /api/v1/nodes/m1`
     synchronized void answerOnce(String request, int status, String body) {
         scripted.put(request, new Sent(status, body));
     }
 
-    /// Runs something once, just before a request takes effect.
+    /// Runs `interlude` once, just before the next matching request takes effect.
     synchronized void before(String request, Executable interlude) {
         interludes.put(request, interlude);
     }
@@ -97,7 +98,7 @@ final class FakeApiServer implements AutoCloseable {
                 sent = new Sent(500, JsonMapper.shared().writeValueAsString(Map.of("message", failed.toString())));
             }
             byte[] bytes = sent.body().getBytes(StandardCharsets.UTF_8);
-            // Else each answer waits for a delayed acknowledgement.
+            // On a persistent connection, each response would wait for a delayed TCP acknowledgement.
             exchange.getResponseHeaders().set("Connection", "close");
             exchange.sendResponseHeaders(sent.status(), bytes.length);
             exchange.getResponseBody().write(bytes);

@@ -32,7 +32,7 @@ final class HelmChartIT {
     }
 
     @Test
-    void plainManifestIsTheRenderedChart() throws Exception {
+    void plainManifestEqualsRenderedChart() throws Exception {
         assertThat(Files.readString(Path.of("deploy/kubernetes.yaml")).strip())
                 .as("run: scripts/build/manifest.sh > deploy/kubernetes.yaml")
                 .isEqualTo(run("scripts/build/manifest.sh").strip())
@@ -41,7 +41,7 @@ final class HelmChartIT {
     }
 
     @Test
-    void valuesReplaceEveryDefault() throws Exception {
+    void chartValuesOverrideTheDefaults() throws Exception {
         assertThat(run("scripts/build/manifest.sh --set image.repository=own/image,image.tag=7,image.pullPolicy=Never"
                         + " --set kubeletDirectory=/k0s/kubelet/,directory=/disk,settings.history-age=90d"))
                 .contains("\"own/image:7\"", "path: /k0s/kubelet/pods", "path: /disk", "name: LOCKSTEP_HISTORY_AGE")

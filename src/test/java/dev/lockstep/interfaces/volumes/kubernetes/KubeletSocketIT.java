@@ -36,8 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The driver as a kubelet sees it, with real mounts. The directory `host` is a peer of the kubelet's `pods`, as the
-/// machine's is of the container's.
+/// Tests the CSI driver from the kubelet's point of view, with real mounts. Mounts in the directory `pods`
+/// propagate to the directory `host`, as they propagate from the driver's container to a real machine.
 final class KubeletSocketIT {
     private static final VolumeName UPLOADS = new VolumeName("shop/uploads-1");
     private static final VolumeName OTHER = new VolumeName("shop/other-1");
@@ -108,7 +108,8 @@ final class KubeletSocketIT {
         driver.close();
     }
 
-    /// Bytes as characters, so that a test can spell out the field numbers of the specification.
+    /// Makes a gRPC call with one character per byte, so that a test can spell out the field numbers of the CSI
+    /// specification.
     private String call(String method, String request) {
         return new String(call(method, request.getBytes(StandardCharsets.ISO_8859_1)), StandardCharsets.ISO_8859_1);
     }
@@ -118,7 +119,7 @@ final class KubeletSocketIT {
                 channel, KubeletSocket.method(method), CallOptions.DEFAULT.withDeadlineAfter(SOON), request);
     }
 
-    /// A length-delimited field of fewer than 128 bytes.
+    /// Encodes a length-delimited protobuf field of fewer than 128 bytes.
     private static String field(int number, String content) {
         assertThat(content).hasSizeLessThan(128);
         return "" + (char) (number << 3 | 2) + (char) content.length() + content;
@@ -194,7 +195,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void driverIntroducesItselfAndIsReadyOnceRegistered() {
+    void driverReportsItsIdentityAndIsReadyOnceRegistered() {
         assertThat(call("pluginregistration.Registration/GetInfo", ""))
                 .isEqualTo(field(1, "CSIPlugin") + field(2, "csi.lockstep.dev") + field(4, "1.0.0"));
         assertThat(call("csi.v1.Identity/GetPluginInfo", "")).isEqualTo(field(1, "csi.lockstep.dev") + field(2, "1.2"));
@@ -214,7 +215,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void repeatedCallsMountAndUnmountOnce() throws Exception {
+    void mountAndUnmountCallsAreIdempotent() throws Exception {
         assertThat(List.of(publish("a"), publish("a"), publish("c d"), publish("c d")))
                 .containsOnly(Code.OK);
         Files.writeString(onHost("a").resolve("new"), "by a");
@@ -233,7 +234,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void readOnlyMountReachesTheMachineAsSuchAndChangesNoGroup() throws Exception {
+    void readOnlyMountIsReadOnlyOnHostAndIgnoresFsGroup() throws Exception {
         String capability = field(2, field(2, "noexec") + field(3, "2000")) + field(3, field(1, 5));
         var _ = call(
                 "csi.v1.Node/NodePublishVolume",
@@ -251,7 +252,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void groupOfThePodGetsTheTopDirectoryAndNewFiles() throws Exception {
+    void fsGroupAppliesToTopDirectoryAndNewFiles() throws Exception {
         assertThat(publish("a", request -> mount(request).setVolumeMountGroup("2000"))
                         .getCode())
                 .isEqualTo(Code.OK);
@@ -260,7 +261,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void wrongRequestsGetTheCodesOfTheSpecificationAndLeaveNothing() throws Exception {
+    void invalidRequestsReturnCsiErrorCodesAndHaveNoSideEffects() throws Exception {
         assertCodes(
                 Code.INVALID_ARGUMENT,
                 List.of(
@@ -308,7 +309,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void callsOutOfOrderTouchNoOtherMountAndNoFile() throws Exception {
+    void outOfOrderCallsDoNotAffectOtherMountsOrFiles() throws Exception {
         assertThat(List.of(unpublish(UPLOADS.text(), target("a")), unpublish(UPLOADS.text(), target("absent"))))
                 .containsOnly(Code.OK);
         assertThat(publish("a")).isEqualTo(Code.OK);
@@ -327,7 +328,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void callsForATargetThatWaitsAreAbortedAndOthersAreServed() throws Exception {
+    void concurrentCallsAreAbortedOnlyForTheSameTarget() throws Exception {
         List<Code> meanwhile = new CopyOnWriteArrayList<>();
         node.duringGather = () -> {
             node.duringGather = () -> {};
@@ -338,7 +339,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountWaitsForFilesAndForAMajorityUnlessItMayBeStale() throws Exception {
+    void mountWaitsForFilesAndMajorityUnlessStaleStartIsSet() throws Exception {
         node.unsettled = List.of("film.mov is on its way");
         Status waiting = publish("a", _ -> {});
         assertThat(waiting.getCode()).isEqualTo(Code.UNAVAILABLE);
@@ -354,7 +355,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountsOutlastTheDriverAndEndWithoutTheNode() throws Exception {
+    void mountSurvivesDriverRestartAndUnmountWorksWhileNodeIsDown() throws Exception {
         assertThat(publish("a")).isEqualTo(Code.OK);
         stopDriver();
         node.isRunning = false;
@@ -368,7 +369,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void nextDriverMakesTheUsesAgreeWithTheMounts() throws Exception {
+    void restartedDriverReconcilesVolumeRecordsWithActualMounts() throws Exception {
         assertThat(List.of(publish("a"), publish("b"))).containsOnly(Code.OK);
         stopDriver();
         new Mounts(volumes, home.resolve("run/uses"))
@@ -379,7 +380,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void adoptedMountWhoseFilesAreUnsettledKeepsNoOtherVolumeInUse() throws Exception {
+    void pendingFilesInOneVolumeDoNotPreventReleaseOfAnotherVolume() throws Exception {
         assertThat(List.of(
                         publish("a"),
                         publish("b", request -> request.setVolumeId(OTHER.text()))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// How machines enter the cluster, become ready, and leave it.
+/// Tests how Kubernetes machines join the cluster, become ready, and leave the cluster.
 final class MembershipTest {
     private static final String SECRETS = "/api/v1/namespaces/lockstep/secrets";
     private static final String SECRET = SECRETS + "/lockstep-cluster";
@@ -30,7 +30,7 @@ final class MembershipTest {
     private FakeApiServer server;
     private final List<Machine> disks = new ArrayList<>();
 
-    /// A machine with a new disk.
+    /// A simulated machine with an empty disk.
     private final class Machine {
         final String name;
         final Path handed = home.resolve("disk" + disks.size());
@@ -89,7 +89,7 @@ final class MembershipTest {
     }
 
     @Test
-    void oneMachineFoundsOnceAllRunAndAllGetSecretAndAddresses() throws Exception {
+    void exactlyOneMachineFoundsClusterAfterAllPodsAreRunning() throws Exception {
         List<Machine> all = three();
         settle(all.subList(0, 2));
         assertThat(all.getFirst().round()).get().asString().contains("2 of 3");
@@ -120,7 +120,7 @@ final class MembershipTest {
     }
 
     @Test
-    void ofTwoMachinesThatApplyAtOnceOneFounds() throws Exception {
+    void onlyOneMachineWinsRaceToFoundCluster() throws Exception {
         List<Machine> all = three();
         server.before("POST " + SECRETS, () -> settle(all.subList(1, 2)));
         settle(all.subList(0, 1));
@@ -130,7 +130,7 @@ final class MembershipTest {
     }
 
     @Test
-    void nobodyFoundsAgainAfterAllDisksOrTheirStatesAreLost() throws Exception {
+    void clusterIsNotFoundedAgainAfterAllMachinesLoseTheirState() throws Exception {
         List<Machine> old = members();
         old.forEach(one -> one.node.hasState = false);
         settle(old);
@@ -139,7 +139,7 @@ final class MembershipTest {
     }
 
     @Test
-    void newMachineDoesNotFoundAfterTheSecretWasDeleted() throws Exception {
+    void newMachineDoesNotFoundClusterAfterSecretWasDeleted() throws Exception {
         List<Machine> old = members();
         server.delete(SECRET);
         want(4);
@@ -153,7 +153,7 @@ final class MembershipTest {
     }
 
     @Test
-    void persistentVolumeOfAnEarlierClusterPreventsAFounding() throws Exception {
+    void persistentVolumeOfEarlierClusterPreventsFoundingNewCluster() throws Exception {
         server.put("/api/v1/persistentvolumes/old", """
                 {"metadata": {"name": "old"}, "spec": {"csi": {"driver": "csi.lockstep.dev"}}}""");
         List<Machine> all = three();
@@ -179,7 +179,7 @@ final class MembershipTest {
     }
 
     @Test
-    void memberThatCannotLeaveHoldsUpNoOther() throws Exception {
+    void failedRemovalOfOneMemberDoesNotBlockOtherRemovals() throws Exception {
         OneNode leader = leaderOf("m2", "m3");
         server.delete("/api/v1/nodes/m2");
         server.delete("/api/v1/nodes/m3");
@@ -195,7 +195,7 @@ final class MembershipTest {
 
     @ParameterizedTest
     @CsvSource({"403, {}", "503, {}", "404, {}", "404, page not found"})
-    void errorOfTheApiServerRemovesNobody(int status, String body) throws Exception {
+    void apiServerErrorDoesNotRemoveAnyMember(int status, String body) throws Exception {
         OneNode leader = leaderOf("m2");
         server.answerOnce("GET /api/v1/nodes/m2", status, body);
         assertThatIOException().isThrownBy(new DeletedNodes(server.client, leader)::round);
@@ -203,11 +203,11 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutWaitsForTheVoteUnlessThreeOthersVote() throws Exception {
+    void rolloutWaitsUntilNodeIsVoterUnlessThreeVotersExist() throws Exception {
         OneNode node = new OneNode(home);
         node.colleagues.addAll(List.of(new Colleague("m2", true, false), new Colleague("m4", false, true)));
         RolloutGate gate = new RolloutGate(node, "m4");
-        assertThat(gate.obstacle()).contains("the node does not vote yet");
+        assertThat(gate.obstacle()).contains("the node is not a voter yet");
         assertThat(new RolloutGate(node, "m1").obstacle()).isEmpty();
 
         node.colleagues.add(new Colleague("m3", true, false));
@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutWaitsForTheFilesOfEachStartButNotForLaterOnes() throws Exception {
+    void rolloutWaitsOnlyForFilesCommittedBeforeNodeBecameReady() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

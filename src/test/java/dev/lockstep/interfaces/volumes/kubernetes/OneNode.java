@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The node `m1`, with real directories and with its records in memory. Its history has one version of each directory.
+/// A fake node named `m1` that uses real directories and keeps its records in memory. Its history holds one
+/// version of each directory.
 final class OneNode implements NodeApi, PodNode {
     final List<Colleague> colleagues = new CopyOnWriteArrayList<>(List.of(new Colleague("m1", true, false)));
     final Set<String> indispensable = ConcurrentHashMap.newKeySet();

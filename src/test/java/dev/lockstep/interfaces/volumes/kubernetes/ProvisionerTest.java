@@ -57,7 +57,7 @@ final class ProvisionerTest {
         return new Provisioner(server.client, volumes, node, () -> now);
     }
 
-    /// @param id its uid consists of this letter, and later letters were created later
+    /// @param id the letter from which the claim's uid is built; a later letter gives a later creation time
     private ObjectNode claim(String name, char id) {
         return server.put(
                 CLAIMS + "/" + name, """
@@ -101,7 +101,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimGetsADirectoryForAllUsersAndAPersistentVolumeOfItsClass() throws Exception {
+    void claimGetsWorldWritableDirectoryAndPersistentVolumeWithClassSettings() throws Exception {
         server.put(CLASS, """
                 {"reclaimPolicy": "Retain", "parameters": {"staleStart": "true"}, "mountOptions": ["noexec"]}""");
         claim("uploads", 'a');
@@ -118,7 +118,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeOfAnOrderedClassIsListedAsAnOrderedDirectory() throws Exception {
+    void orderedStorageClassMakesVolumeAnOrderedDirectory() throws Exception {
         server.put(CLASS, "{\"reclaimPolicy\": \"Delete\", \"parameters\": {\"ordered\": \"true\"}}");
         claim("uploads", 'a');
         provisioner.round();
@@ -128,7 +128,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void onlyWaitingClaimsOfThisDriverAreServedOnWhicheverPage() throws Exception {
+    void onlyPendingClaimsForThisDriverAreProvisionedAcrossAllPages() throws Exception {
         claim("a", 'a').withObject("/metadata/annotations").put("volume.kubernetes.io/storage-provisioner", "nfs");
         claim("b", 'b').withObject("/spec").put("volumeName", "bound");
         claim("c", 'c').withObject("/metadata").put("deletionTimestamp", now.toString());
@@ -141,14 +141,14 @@ final class ProvisionerTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             accessModes   | ["ReadWriteOnce"]                  | would damage a database
-            accessModes   | ["ReadWriteMany", "ReadWriteOnce"] | ask for ReadWriteMany alone
+            accessModes   | ["ReadWriteMany", "ReadWriteOnce"] | request only ReadWriteMany
             accessModes   | ["ReadWriteOncePod"]               | ReadWriteOncePod are refused
             volumeMode    | "Block"                            | is a directory
             dataSource    | {"name": "other"}                  | data source is refused
             dataSourceRef | {"name": "other"}                  | data source is refused
             selector      | {}                                 | selector is refused
             """)
-    void refusedClaimGetsTheReasonAndHoldsUpNoOther(String field, String value, String reason) throws Exception {
+    void refusedClaimGetsEventAndDoesNotBlockOthers(String field, String value, String reason) throws Exception {
         claim("database", 'b')
                 .withObject("/spec")
                 .set(field, JsonMapper.shared().readTree(value));
@@ -160,7 +160,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void misspeltParameterIsRefusedOnceInTenMinutes() throws Exception {
+    void misspeltParameterIsReportedOnceEveryTenMinutes() throws Exception {
         server.put(CLASS, "{\"parameters\": {\"stalestart\": \"true\"}}");
         claim("uploads", 'a');
         provisioner.round();
@@ -175,14 +175,14 @@ final class ProvisionerTest {
     }
 
     @Test
-    void nameThatIsTooLongIsRefused() throws Exception {
+    void overlongClaimNameIsRefused() throws Exception {
         claim("n".repeat(253), 'a');
         provisioner.round();
         assertThat(events("shop")).singleElement().asString().contains("at most 240");
     }
 
     @Test
-    void roundThatBreaksOffIsCompletedByTheNext() throws Exception {
+    void interruptedProvisioningIsCompletedInNextRound() throws Exception {
         claim("uploads", 'a');
         server.answerOnce("POST " + PERSISTENT, 500, "{}");
         provisioner.round();
@@ -192,7 +192,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void slowControllerLeavesTheRightsThatAPodHasSet() throws Exception {
+    void slowControllerDoesNotOverwritePermissionsSetByPod() throws Exception {
         claim("uploads", 'a');
         server.before("GET " + CLASS, () -> {
             another().round();
@@ -201,7 +201,7 @@ final class ProvisionerTest {
         provisioner.round();
         assertThat(handle()).isEqualTo(FIRST.text());
         assertThat(node.committed).containsEntry(FIRST.path(), "rwxrwx---");
-        assertThat(events("shop")).containsExactly("uploads ProvisioningSucceeded: made the volume " + FIRST);
+        assertThat(events("shop")).containsExactly("uploads ProvisioningSucceeded: created the volume " + FIRST);
     }
 
     @Test
@@ -230,7 +230,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeOfADeletedClaimIsRemovedOnceNobodyUsesIt() throws Exception {
+    void volumeOfDeletedClaimIsRemovedOnceItIsUnused() throws Exception {
         provisionWithFile('a');
         Mounts mounts = new Mounts(volumes, home.resolve("run"));
         var _ = mounts.acquire(FIRST, "id", "pod shop/web-0", Duration.ZERO, false);
@@ -253,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void otherPersistentVolumesKeepTheirFiles(String parent, String field, String value) throws Exception {
+    void retainedBoundOrForeignVolumeIsNotDeleted(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);
@@ -263,7 +263,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeStaysWhileAnotherPersistentVolumeNamesIt() throws Exception {
+    void volumeIsKeptWhileAnotherPersistentVolumeReferencesIt() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         ObjectNode second = server.put(PERSISTENT + "/second", """
@@ -274,7 +274,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimOfTheSameNameIsEmptyUnlessTheOldVolumeWasRestored() throws Exception {
+    void recreatedClaimGetsEmptyVolumeUnlessOldVolumeWasRestored() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         provisioner.round();
@@ -292,7 +292,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimTakesOverNoVolumeThatHasAPersistentVolumeOrAnotherName() throws Exception {
+    void claimDoesNotTakeOverVolumeWithPersistentVolumeOrDifferentClaimName() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         VolumeName foreign = new VolumeName("bank/uploads-ffffffff");
@@ -303,7 +303,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void unreadableListOfPersistentVolumesIsNotAnEmptyOne() throws Exception {
+    void malformedPersistentVolumeListIsNotTreatedAsEmpty() throws Exception {
         provisionWithFile('a');
         claim("uploads", 'b');
         server.answerOnce("GET " + PERSISTENT, 200, "{}");
