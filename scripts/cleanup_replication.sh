@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Stops the nodes of a data directory, however they were started. Deletes data only with --delete-data.
+# Stops the nodes of a data directory, regardless of how they were started. Deletes data only with --delete-data.
 set -eu
 here=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")" && pwd)
 
 usage() {
   echo "usage: cleanup_replication.sh [--data-dir DIR] [--delete-data]"
-  echo "Stops the nodes of DIR (default: data). Folders and state stay unless --delete-data is given."
+  echo "Stops the nodes of DIR (default: data). Their folders and state are kept unless --delete-data is given."
 }
 
 data=data
@@ -41,5 +41,5 @@ fi
 if [ "$delete" = yes ]; then
   "$here/cluster_manager.sh" clean --yes --data-dir "$data"
 else
-  echo "the data stays in $data (delete it with: $0 --data-dir $data --delete-data)"
+  echo "the data is kept in $data (delete it with: $0 --data-dir $data --delete-data)"
 fi

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Starts and stops a cluster of background nodes on this machine. Touches only processes whose command line says that
-# they are nodes of the given data directory, and deletes only what Lockstep made there.
+# Starts and stops a cluster of background nodes on this machine. The script signals only processes whose command
+# line identifies them as nodes of the given data directory, and deletes only what Lockstep created in that
+# directory.
 set -eu
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/.." && pwd)
@@ -11,12 +12,12 @@ stop_seconds=10
 usage() {
   cat <<'USAGE'
 usage: cluster_manager.sh start|stop|restart|status|logs|clean [options]
-  -n, --nodes N      how many nodes (start; default 3, later that of the first start)
-  -p, --port BASE    first port between nodes; the API listens at BASE + 1000 (start; default 8001)
-      --data-dir DIR where folders and state are (default: data)
-      --yes          clean: really delete the folders and the state
-  -f, --follow       logs: go on showing what is written
-exit status: 0 done (status: all nodes run), 1 failed, 2 wrong usage
+  -n, --nodes N      start: number of nodes (default: 3, or the number used at the first start)
+  -p, --port BASE    start: first peer port (default: 8001); the API ports begin at BASE + 1000
+      --data-dir DIR directory for the nodes' folders and state (default: data)
+      --yes          clean: confirm that the folders and the state are to be deleted
+  -f, --follow       logs: keep printing new log lines
+exit status: 0 success (for status: all nodes are running), 1 failure, 2 wrong usage
 USAGE
 }
 
@@ -58,7 +59,7 @@ while [ $# -gt 0 ]; do
       ;;
     -*) misuse "unknown option: $1" ;;
     *)
-      [ -z "$command" ] || misuse "one command at a time: $command, $1"
+      [ -z "$command" ] || misuse "give only one command, not both $command and $1"
       command=$1
       ;;
   esac
@@ -70,20 +71,21 @@ done
   || misuse "-p must be 1024 to 64000"
 data=$(realpath -m -- "$data")
 states=$data/.lockstep
-# Says that Lockstep made this directory, and with which nodes and ports.
+# This file marks the directory as created by Lockstep, and records the number of nodes and their ports.
 made=$states/cluster
 
 setting() { sed -n "s/^$1=\([0-9]*\)$/\1/p" "$made" 2>/dev/null | head -n 1; }
 
-# Takes nodes and ports from the first start; refuses others, because the cluster knows its members by their ports.
+# Loads the number of nodes and the ports that were recorded at the first start. Different values are refused,
+# because the cluster identifies its members by their ports.
 load_settings() {
   known_nodes=$(setting nodes)
   known_base=$(setting raftPort)
   if [ -n "$known_nodes" ] && [ -n "$nodes" ] && [ "$nodes" != "$known_nodes" ]; then
-    fail "$data holds a cluster of $known_nodes nodes, not $nodes: leave out -n, or choose another --data-dir"
+    fail "$data holds a cluster of $known_nodes nodes, not $nodes: omit -n, or choose another --data-dir"
   fi
   if [ -n "$known_base" ] && [ -n "$base" ] && [ "$base" != "$known_base" ]; then
-    fail "the cluster in $data uses ports from $known_base, not $base: leave out -p, or choose another --data-dir"
+    fail "the cluster in $data uses ports starting at $known_base, not $base: omit -p, or choose another --data-dir"
   fi
   nodes=${known_nodes:-${nodes:-3}}
   base=${known_base:-${base:-8001}}
@@ -91,7 +93,7 @@ load_settings() {
   http=${http:-$((base + 1000))}
 }
 
-# The command line of a process, one argument per array element.
+# Reads the command line of process $1 into the array `arguments`, one argument per element.
 read_arguments() {
   arguments=()
   [ -r "/proc/$1/cmdline" ] || return 1
@@ -99,7 +101,7 @@ read_arguments() {
   [ "${#arguments[@]}" -gt 0 ]
 }
 
-# Whether process $1 is the Lockstep command $2 with $4, as a path, after its option $3.
+# Succeeds if process $1 is running the Lockstep command $2, and its option $3 resolves to the path $4.
 is_ours() {
   local arguments i seen=no
   read_arguments "$1" || return 1
@@ -114,7 +116,7 @@ is_ours() {
         ;;
     esac
   done
-  # A demo without --data works in ./data.
+  # A demo that was started without --data uses ./data.
   [ "$seen" = yes ] && [ "$2" = demo ] && [ "$(cd -- "/proc/$1/cwd" 2>/dev/null && realpath -m data)" = "$4" ]
 }
 
@@ -126,7 +128,8 @@ recorded_pid() {
   printf '%s\n' "$pid"
 }
 
-# The process of a node that runs; the number in the pid file may belong to another program by now.
+# Prints the pid of node $1 if that node is running. The command line is checked, because another program may have
+# reused the pid in the pid file.
 node_pid() {
   local pid
   pid=$(recorded_pid "$states/$1/node.pid") && is_ours "$pid" node --folder "$data/$1" && printf '%s\n' "$pid"
@@ -145,7 +148,8 @@ known_nodes() {
   return 0
 }
 
-# The status code of GET $2 at local port $1, nothing if nobody answers within two seconds.
+# Prints the HTTP status code of a GET request for path $2 on local port $1. Prints nothing if there is no
+# response within two seconds.
 http_code() {
   # shellcheck disable=SC2016 # expanded by the inner shell
   timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1" || exit 1
@@ -156,7 +160,7 @@ http_code() {
 # shellcheck disable=SC2016 # expanded by the inner shell
 port_is_taken() { timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1"' - "$1" 2>/dev/null; }
 
-# The program that listens on a port, as far as this user may see it.
+# Prints the name and pid of the program that listens on port $1, if this user is allowed to see that process.
 port_holder() {
   local hex inode descriptor pid
   hex=$(printf ':%04X' "$1")
@@ -176,13 +180,13 @@ port_holder() {
 
 require_free() {
   if port_is_taken "$2"; then
-    fail "$1 port $2 is in use by $(port_holder "$2"): end that program, or start with another -p"
+    fail "$1 port $2 is in use by $(port_holder "$2"): stop that program, or choose other ports with -p"
   fi
 }
 
 last_lines() {
   [ -r "$states/$1/log" ] || return 0
-  say "the end of $states/$1/log:" >&2
+  say "the last lines of $states/$1/log:" >&2
   tail -n 8 -- "$states/$1/log" | sed 's/^/  /' >&2
 }
 
@@ -199,18 +203,18 @@ start_node() {
   started[$1]=$!
 }
 
-# Waits until every node serves; a node that ends first, or never serves, is a failure.
+# Waits until every node is ready. Fails if a node exits first, or is not ready before the timeout.
 await_ready() {
   local i deadline=$((SECONDS + ready_seconds))
   for ((i = 1; i <= nodes; i++)); do
     until [ "$(http_code $((http + i - 1)) /readyz)" = 200 ]; do
       if [ -n "${started[$i]:-}" ] && ! kill -0 "${started[$i]}" 2>/dev/null; then
         last_lines "node$i"
-        fail "node$i ended instead of starting; what did start runs on (see: $0 status --data-dir $data)"
+        fail "node$i exited during startup; the nodes that did start are still running (see: $0 status --data-dir $data)"
       fi
       if [ "$SECONDS" -ge "$deadline" ]; then
         last_lines "node$i"
-        fail "node$i is not ready after $ready_seconds s; it runs on (see: $0 status --data-dir $data)"
+        fail "node$i is not ready after $ready_seconds s; it is still running (see: $0 status --data-dir $data)"
       fi
       sleep 0.2
     done
@@ -221,13 +225,13 @@ start() {
   local i missing=()
   load_settings
   if [ -n "$(demo_pid)" ]; then
-    fail "a demo (pid $(demo_pid)) runs on $data: stop it first"
+    fail "a demo (pid $(demo_pid)) is running in $data: stop it first"
   fi
-  # Builds, if that is needed, once and in sight.
+  # If the program has to be built, build it once here, where the user can see the progress.
   "$lockstep" --version >/dev/null || exit 1
   for ((i = 1; i <= nodes; i++)); do
     if [ -n "$(node_pid "node$i")" ]; then
-      say "node$i runs already (pid $(node_pid "node$i"))"
+      say "node$i is already running (pid $(node_pid "node$i"))"
     else
       require_free "node$i: peer" $((base + i - 1))
       require_free "node$i: HTTP" $((http + i - 1))
@@ -260,7 +264,7 @@ stop() {
   demo=$(demo_pid || true)
   if [ -n "$demo" ]; then
     kill -TERM "$demo" 2>/dev/null || true
-    await_end "$demo" && say "the demo (pid $demo) has ended"
+    await_end "$demo" && say "the demo (pid $demo) has exited"
   fi
   for name in $(known_nodes); do
     pid=$(node_pid "$name" || true)
@@ -272,14 +276,14 @@ stop() {
   for ((i = 0; i < ${#pids[@]}; i += 2)); do
     name=${pids[$i]} pid=${pids[$((i + 1))]}
     if await_end "$pid"; then
-      say "$name (pid $pid) has ended"
+      say "$name (pid $pid) has exited"
     elif [ "$(node_pid "$name")" = "$pid" ]; then
       kill -KILL "$pid" 2>/dev/null || true
-      await_end "$pid" || fail "$name (pid $pid) does not end"
-      say "$name (pid $pid) did not end within $stop_seconds s and was killed"
+      await_end "$pid" || fail "$name (pid $pid) did not exit, even after SIGKILL"
+      say "$name (pid $pid) did not exit within $stop_seconds s and was killed"
     fi
   done
-  [ -n "$demo" ] || [ "${#pids[@]}" -gt 0 ] || say "no node of $data runs"
+  [ -n "$demo" ] || [ "${#pids[@]}" -gt 0 ] || say "no node is running in $data"
 }
 
 status() {
@@ -315,13 +319,13 @@ logs() {
 
 clean() {
   local name
-  [ -e "$made" ] || fail "$data was not made by Lockstep's demo or by this script; nothing was deleted"
+  [ -e "$made" ] || fail "$data was not created by Lockstep's demo or by this script; nothing was deleted"
   load_settings
   for name in $(known_nodes); do
-    [ -z "$(node_pid "$name")" ] || fail "$name runs (pid $(node_pid "$name")): stop the cluster first"
+    [ -z "$(node_pid "$name")" ] || fail "$name is running (pid $(node_pid "$name")): stop the cluster first"
   done
   if [ "$yes" != yes ]; then
-    fail "this would delete $data/node1..node$nodes with all files in them, and $states; say so with --yes"
+    fail "this would delete $data/node1..node$nodes, all files in them, and $states; add --yes to confirm"
   fi
   for ((i = 1; i <= nodes; i++)); do
     rm -rf -- "${data:?}/node$i"
@@ -330,7 +334,7 @@ clean() {
   if rmdir -- "$data" 2>/dev/null; then
     say "deleted $data"
   else
-    say "deleted the nodes in $data; what else is in it stays"
+    say "deleted the nodes in $data; the other files in that directory were kept"
   fi
 }
 

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Writes which build this is: identify.sh VERSION FILE
+# Writes the version and the commit of this build to FILE. Usage: identify.sh VERSION FILE
 #
-#   version   as given
-#   commit    its first digits, with -dirty if tracked files differ from it; empty outside a repository
-#   package   a version by which dpkg and rpm put a later commit after an earlier one, and 1.0~SNAPSHOT before 1.0
+#   version   the VERSION argument
+#   commit    the short commit hash, with -dirty if tracked files were changed; empty outside a repository
+#   package   the version for dpkg and rpm: later commits sort higher, and 1.0~SNAPSHOT sorts before 1.0
 set -eu
 version=$1 file=$2
 
 commit=
-# The time first, because a shallow clone counts too few commits; the count for commits of the same second.
+# Package versions are ordered by time first, because the commit count of a shallow clone is too low. The count
+# only orders commits that were made in the same second.
 order=$(date --utc +%Y%m%d%H%M%S)
 if [ -e .git ] && commit=$(git rev-parse --verify --quiet HEAD 2>/dev/null); then
   commit=${commit:0:8}

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Sourced by the scripts that build: sets JAVA_HOME to a JDK 25, and the options of Maven's own Java.
+# The build scripts source this file. It sets JAVA_HOME to a JDK 25, and sets the JVM options for Maven.
 
-# The directories that may have a JDK, in the order of preference.
+# Prints the directories that may contain a JDK, in order of preference.
 jdk_candidates() {
   local program
   echo "${JAVA_HOME:-}"

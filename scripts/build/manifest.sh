@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Prints deploy/kubernetes.yaml: the Helm chart with its default values, or with those that the arguments set.
+# Prints the content of deploy/kubernetes.yaml, which is the Helm chart rendered with its default values. Any
+# arguments are passed to `helm template`, and can override those values.
 set -eu
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 PATH=$PATH:$PWD/target/helm/bin

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Deletes the classes that have to be compiled again: those whose source has changed, and those that refer to them.
-# Maven would either compile a whole module, or the changed sources without their users.
+# Deletes the class files that have to be recompiled: every class whose source has changed, and every class that
+# refers to a changed class. Maven alone would recompile either the whole module or only the changed sources.
 set -eu -o pipefail
 shopt -s extglob globstar nullglob
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
@@ -14,7 +14,7 @@ for input in pom.xml pom-program.xml generated/pom.xml src/main/protobuf/*; do
   [ target/classes/dev/lockstep/base/wire/Wire.class -nt "$input" ] || delete_all
 done
 
-# The names of the changed classes, as class files spell them.
+# The names of the changed classes, in the form that class files use (with slashes).
 changed=()
 for classes in target/classes target/test-classes; do
   [ "$classes" = target/classes ] && sources=src/main/java || sources=src/test/java
@@ -38,8 +38,8 @@ printf '%s\n' "${changed[@]}" | grep --recursive --files-with-matches --fixed-st
     [ -e "target/generated/classes/${outer#target/classes/}.class" ] || rm -f -- "$outer.class" "$outer"\$*.class
   done
 
-# A class may use a changed one only through a subclass. So the next build of the jar finds its list of sources changed, and
-# compiles all of them.
+# The search above misses classes that use a changed class only through a subclass. To be safe, invalidate Maven's
+# list of source files, so that the next build of the jar recompiles everything.
 for list in target/maven-status/**/inputFiles.lst; do
   echo outdated >"$list"
 done

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the program alone, without tests, checks or training, and shows each step as it begins.
+# Builds only the program, without tests, checks or the training run, and prints each step as it begins.
 set -eu
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 # shellcheck source=scripts/build/jdk.sh
@@ -15,8 +15,8 @@ progress() {
   local line downloads=0
   while IFS= read -r line; do
     case $line in
-      *'Downloaded from'*) ((++downloads % 50)) || step "$downloads files of libraries and tools downloaded" ;;
-      *'--- '*':generate ('*) step "1/3 generating the messages" ;;
+      *'Downloaded from'*) ((++downloads % 50)) || step "downloaded $downloads library and tool files" ;;
+      *'--- '*':generate ('*) step "1/3 generating the protobuf classes" ;;
       *'--- '*':compile ('*'@ lockstep ---'*) step "2/3 compiling" ;;
       *'--- '*':jar ('*'@ lockstep ---'*) step "3/3 packing" ;;
       '[ERROR]'*) echo "$line" ;;
@@ -31,7 +31,8 @@ if [ "${PIPESTATUS[0]}" -ne 0 ]; then
   echo "lockstep: the build failed; see $PWD/target/build.log" >&2
   exit 1
 fi
-# The Java runtime prints errors about the caches of another jar.
+# Delete outdated ahead-of-time caches, because the JVM prints errors if a cache was made for a different jar.
 [ target/node.aot -nt target/lockstep.jar ] || rm -f target/*.aot
-# With the time of the beginning: a source that was saved since then is not in this build.
+# Renaming keeps the time at which the build began, so a source file that was saved during the build counts as
+# newer than the build.
 mv target/.building target/.built

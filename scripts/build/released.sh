@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Builds a released commit from this repository's history, for the tests with two builds in one cluster: released.sh COMMIT
-# Prints the directory with its jar. It is built once for all checkouts, by its own pom without checks, tests and training.
+# Builds an earlier release from this repository's history, for the tests that mix two versions in one cluster.
+# Usage: released.sh COMMIT
+# Prints the directory that contains the jar. Each commit is built only once, into a cache that all checkouts
+# share. The build uses that commit's own pom, and skips checks, tests and the training run.
 set -eu -o pipefail
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 # shellcheck source=scripts/build/jdk.sh
@@ -19,7 +21,7 @@ if [ ! -d "$built" ]; then
   mkdir -- "$sources"
   git archive "$commit" | tar --extract --directory "$sources"
   sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$sources"/pom*.xml
-  # Since 1.0.0, one of the skipped programs writes the version.
+  # In 1.0.0 and later, identify.sh writes the version. -Dexec.skip below skips that script, so run it here.
   if [ -x "$sources/scripts/build/version.sh" ]; then
     (cd -- "$sources" && scripts/build/identify.sh "$(scripts/build/version.sh)" src/main/resources/build.properties)
   fi

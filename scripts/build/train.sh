@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# Makes the ahead-of-time caches of the program in DIRECTORY, by running a small cluster once: train.sh DIRECTORY [JAVA]
-# TRAINING_OPTIONS are passed to `lockstep train`; tests use them for a smaller load.
-# The caches only save time, so a failure is one line and exit status 0. Running programs never see half a cache.
+# Creates the JVM's ahead-of-time caches for the program in DIRECTORY, by running a small cluster once.
+# Usage: train.sh DIRECTORY [JAVA]
+# TRAINING_OPTIONS are passed to `lockstep train`. Tests use them to reduce the load.
+# The caches only speed up the program, so on failure this script prints one line and still exits with status 0.
+# Each cache is renamed into place, so a running program never sees a partial cache.
 set -eu
 built=$1
 if [ $# -lt 2 ]; then
@@ -26,5 +28,5 @@ if LC_ALL=C.UTF-8 "$java" "@$built/node.options" "@$built/train.options" "-XX:AO
   mv -- "$built/node.aot.new" "$built/node.aot"
   rm -- "$log"
 else
-  echo "lockstep: the training has failed, so the program starts more slowly; see $log" >&2
+  echo "lockstep: could not create the ahead-of-time caches, so the program will start more slowly; see $log" >&2
 fi

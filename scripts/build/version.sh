@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Prints the version, which pom.xml states. With an argument it sets that one, also in the modules, the chart and its manifest.
+# Prints the version from pom.xml. With an argument, sets the version instead: in pom.xml, in the Maven modules,
+# in the Helm chart and in the Kubernetes manifest.
 set -eu
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 
@@ -12,6 +13,6 @@ elif [[ $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]]; then
   sed -i -E "s/^(version|appVersion): .*/\1: $1/" deploy/helm/lockstep/Chart.yaml
   sed -i -E "s/(image: \"lockstep:).*/\1$1\"/" deploy/kubernetes.yaml
 else
-  echo "version.sh: $1 is no version such as 1.2.0 or 1.2.0-SNAPSHOT" >&2
+  echo "version.sh: $1 is not a valid version; use a form such as 1.2.0 or 1.2.0-SNAPSHOT" >&2
   exit 2
 fi

@@ -22,9 +22,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "bench",
-        description =
-                "Measure how long changes take on this machine from the folder of one node to those of two others,"
-                        + " and how long the disk alone needs. Uses a temporary directory.")
+        description = "Measure how long changes take to replicate between three nodes on this machine, and"
+                + " compare that with the speed of the disk alone. The nodes run in a temporary directory.")
 public final class BenchCommand implements Callable<Integer> {
     private static final int FILE_BYTES = 4096;
     private static final int EDIT_BYTES = 100;
@@ -32,7 +31,7 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int BLOCK_BYTES = 1 << 20;
     private static final long ARRIVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    @Option(names = "--data", description = "A directory on the disk to measure (default: the current one).")
+    @Option(names = "--data", description = "A directory on the disk to be measured (default: the current directory).")
     private Path data = Path.of("");
 
     @Option(
@@ -80,7 +79,7 @@ public final class BenchCommand implements Callable<Integer> {
         try {
             home.close();
         } catch (IOException failed) {
-            System.err.println("lockstep: " + home.path() + " is still there: " + failed);
+            System.err.println("lockstep: could not delete the temporary directory " + home.path() + ": " + failed);
         }
     }
 
@@ -95,10 +94,10 @@ public final class BenchCommand implements Callable<Integer> {
         if (!cluster.start()) {
             return false;
         }
-        row("", "the disk alone", "in both other folders");
-        edits(cluster, alone, "a small edit, just started");
+        row("", "the disk alone", "replicated to 2 nodes");
+        edits(cluster, alone, "a small edit, cold start");
         burst(cluster, alone, sources, files + " files of 4 KiB");
-        burst(cluster, alone, sources, "as many again");
+        burst(cluster, alone, sources, "the same number of files again");
         edits(cluster, alone, "a small edit");
         large(cluster, alone, sources);
         return true;
@@ -113,9 +112,9 @@ public final class BenchCommand implements Callable<Integer> {
         while (!isSeen.run()) {
             long waited = System.nanoTime() - startNanos;
             if (waited > ARRIVAL_MAX_NANOS) {
-                throw new IOException(file + " did not arrive");
+                throw new IOException("timed out waiting for " + file + " to be replicated");
             }
-            // Polls less often over time, to leave the processor to the nodes.
+            // Poll less often as the wait gets longer, so that polling does not take CPU time from the nodes.
             TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / 100, 100_000, 10_000_000));
         }
     }
@@ -155,7 +154,7 @@ public final class BenchCommand implements Callable<Integer> {
         row(what, milliseconds(synced), milliseconds(arrived));
     }
 
-    /// The median and the 99th percentile.
+    /// Formats the median and the 99th percentile of the given durations, in milliseconds.
     private static String milliseconds(long[] nanos) {
         Arrays.sort(nanos);
         return String.format(
@@ -214,8 +213,8 @@ public final class BenchCommand implements Callable<Integer> {
         return one.get(0);
     }
 
-    /// Times the disk alone with one copy for each other node, then the cluster with a copy into the first node's
-    /// folder.
+    /// Prints two timings. The baseline copies the files once for each receiving node, without Lockstep. The
+    /// second timing copies them into the first node's folder, and waits until all other nodes have them.
     private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
             throws IOException, InterruptedException {
         long start = System.nanoTime();

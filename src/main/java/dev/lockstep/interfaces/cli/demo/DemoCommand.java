@@ -18,8 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Starts one process for each node.
-@Command(name = "demo", description = "Run a whole cluster on this machine in the foreground; Ctrl-C stops it.")
+/// Implements `lockstep demo`, which runs a local cluster with one process for each node.
+@Command(name = "demo", description = "Run a whole cluster on this machine in the foreground. Ctrl-C stops it.")
 public final class DemoCommand implements Callable<Integer> {
     private static final int NODES_MAX = 9;
     private static final int PORT_MAX = 65_535;
@@ -28,7 +28,9 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--nodes", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
     private int nodes = 3;
 
-    @Option(names = "--data", description = "Parent directory of the folders (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--data",
+            description = "Directory in which the nodes' folders are created (default: ${DEFAULT-VALUE}).")
     private Path data = DATA;
 
     @Option(
@@ -51,8 +53,8 @@ public final class DemoCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         if (!isPortRange(raftPort) || !isPortRange(httpPort) || Math.abs(raftPort - httpPort) < nodes) {
-            System.err.println("lockstep: --raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1) + " and "
-                    + nodes + " or more apart");
+            System.err.println("lockstep: --raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1)
+                    + ", and must differ by at least " + nodes);
             return ExitCode.WRONG_USAGE;
         }
         List<String> options;
@@ -113,10 +115,10 @@ public final class DemoCommand implements Callable<Integer> {
         System.out.println("  ./lockstep verify" + where);
         if (nodes > 2) {
             System.out.println("  kill -9 " + cluster.process(1).pid()
-                    + "        # node1 is gone; go on writing in the other folders");
+                    + "        # simulates a crash of node1; the other nodes keep working");
         }
         System.out.println();
-        System.out.println("Ctrl-C stops all nodes; the same command starts them again with what they had.");
+        System.out.println("Ctrl-C stops all nodes. Run the same command to start them again with their data.");
     }
 
     private static int watch(LocalNodes cluster) throws InterruptedException {
@@ -125,14 +127,14 @@ public final class DemoCommand implements Callable<Integer> {
             for (int i = 1; i <= cluster.size(); i++) {
                 Process process = cluster.process(i);
                 if (!process.isAlive() && !cluster.isStopping() && reported.add(process)) {
-                    System.out.println("node" + i + " ended with status " + process.exitValue()
-                            + "; to start it again, in another terminal:");
+                    System.out.println("node" + i + " exited with status " + process.exitValue()
+                            + "; to start it again, run this in another terminal:");
                     System.out.println("  ./lockstep " + String.join(" ", cluster.arguments(i)));
                 }
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }
-        System.err.println("lockstep: all nodes have ended");
+        System.err.println("lockstep: all nodes have exited");
         return ExitCode.FAILED;
     }
 

@@ -7,19 +7,19 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/// Writes two small files beside the state directories, which the scripts read: `cluster` with the number of nodes and
-/// their ports, and `demo.pid` with the process of the running demo.
+/// Manages two small files in the demo's `.lockstep` directory, which the shell scripts also read. `cluster`
+/// holds the number of nodes and their ports. `demo.pid` holds the pid of the running demo.
 final class DemoRecord {
     private static final String CLUSTER = "cluster";
     private static final String PID = "demo.pid";
 
     private DemoRecord() {}
 
-    /// @throws IOException if another demo runs in that directory
+    /// @throws IOException if another demo is running in the `data` directory
     static void requireNoneRunning(Path data) throws IOException {
         Path file = data.resolve(".lockstep").resolve(PID);
         String pid = Files.isReadable(file) ? Files.readString(file).strip() : "";
-        // The file of a demo that was killed stays, and its pid may have been used again.
+        // A demo that was killed leaves its pid file behind, and another process may have reused the pid.
         if (pid.matches("\\d{1,9}")
                 && Long.parseLong(pid) != ProcessHandle.current().pid()
                 && Machine.real().isLockstep(Long.parseLong(pid))) {
@@ -29,16 +29,18 @@ final class DemoRecord {
         }
     }
 
-    /// Later starts must use the settings of the first one, because the members know each other by their ports.
+    /// Checks that the options are the same as at the first start, because the members identify each other by
+    /// their ports.
     ///
-    /// @throws IOException if the settings differ; the message has the remedy
+    /// @throws IOException if the options differ; the message says how to fix that
     static void requireSameOptions(Path data, int nodes, int raftPort, int httpPort) throws IOException {
         Path cluster = data.resolve(".lockstep").resolve(CLUSTER);
         List<String> due = options(nodes, raftPort, httpPort);
         List<String> made = Files.isReadable(cluster) ? Files.readAllLines(cluster) : due;
         if (!made.equals(due)) {
-            throw new IOException(data + " holds a cluster with " + String.join(", ", made) + ", not with "
-                    + String.join(", ", due) + ": give the same options as the first time, or another --data");
+            throw new IOException(data + " holds a cluster that was created with " + String.join(", ", made)
+                    + ", not with " + String.join(", ", due)
+                    + ": use the same options as at the first start, or choose another --data");
         }
     }
 
@@ -46,7 +48,7 @@ final class DemoRecord {
         return List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
     }
 
-    /// Records the process, and at the first start the settings.
+    /// Writes the pid file of this demo. At the first start, also records the number of nodes and their ports.
     static void claim(Path data, int nodes, int raftPort, int httpPort) throws IOException {
         Path states = data.resolve(".lockstep");
         Path cluster = states.resolve(CLUSTER);
@@ -58,7 +60,7 @@ final class DemoRecord {
             }
             Files.writeString(states.resolve(PID), ProcessHandle.current().pid() + "\n");
         } catch (java.nio.file.FileSystemException failed) {
-            throw new IOException("cannot write in " + states + ": " + failed.getMessage(), failed);
+            throw new IOException("cannot write to " + states + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -66,7 +68,8 @@ final class DemoRecord {
         try {
             Files.deleteIfExists(data.resolve(".lockstep").resolve(PID));
         } catch (IOException left) {
-            // It does no harm: readers check that its process is a running demo.
+            // A stale pid file is harmless, because everything that reads it checks that the process is still
+            // running.
         }
     }
 }

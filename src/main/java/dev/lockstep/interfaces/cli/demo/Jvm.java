@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Starts this program in another process, with the same Java and class path, and with the options and
-/// ahead-of-time caches that the build has made for nodes and for commands.
+/// Builds the command line that starts Lockstep in another process, with the same JVM and class path. Nodes and
+/// short-lived commands each have their own JVM options and ahead-of-time cache, which the build creates.
 enum Jvm {
     NODE("node"),
     COMMAND("command");
@@ -19,13 +19,14 @@ enum Jvm {
         this.name = name;
     }
 
-    /// The command line without the program's arguments.
+    /// Returns the JVM's command line, to which the caller appends Lockstep's arguments.
     List<String> command() {
         Path cache = beside(".aot");
         return command(cache == null ? List.of() : List.of("-XX:AOTCache=" + cache));
     }
 
-    /// Like [#command], but the process creates the cache. `train.sh` gives it its name once it is whole.
+    /// Like [#command], but the process creates the ahead-of-time cache instead of using it. The cache gets a
+    /// temporary name, and `train.sh` renames it once it is complete.
     List<String> training() {
         return command(List.of("-XX:AOTCacheOutput=" + directory().resolve(name + ".aot.new")));
     }

@@ -20,10 +20,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// The nodes of a cluster on this machine, one process each, with adjacent folders. Nodes are numbered from 1. Any
-/// thread may call [#stop()], only one the other methods.
+/// Runs the nodes of a cluster on this machine, one process each, with all folders in one parent directory. Nodes
+/// are numbered from 1. Any thread may call [#stop()], but all other methods must be called from a single thread.
 final class LocalNodes {
-    /// Without their ahead-of-time cache, three nodes take a minute on a very busy machine.
+    /// The timeout for a node's start. It is generous because three nodes without an ahead-of-time cache take a
+    /// minute to start on a very busy machine.
     private static final long READY_SECONDS = 300;
 
     private static final long STOP_SECONDS = 10;
@@ -37,10 +38,10 @@ final class LocalNodes {
     private final Map<Integer, ApiClient> apis = new HashMap<>();
     private volatile boolean isStopping;
 
-    /// @param data      parent directory of the folders
-    /// @param peerPorts one for each node
-    /// @param apiPorts  one for each node
-    /// @param options   for all nodes
+    /// @param data      the parent directory of the nodes' folders
+    /// @param peerPorts the port on which each node accepts connections from other nodes
+    /// @param apiPorts  the API port of each node
+    /// @param options   additional command-line options for every node
     LocalNodes(Path data, List<Integer> peerPorts, List<Integer> apiPorts, List<String> options) {
         this.data = data;
         this.peerPorts = List.copyOf(peerPorts);
@@ -48,7 +49,7 @@ final class LocalNodes {
         this.options = List.copyOf(options);
     }
 
-    /// A temporary cluster on free ports.
+    /// Returns a temporary cluster that uses free ports. Its nodes are not started yet.
     static LocalNodes temporary(Path data, int size) throws IOException {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < 2 * size) {
@@ -98,7 +99,7 @@ final class LocalNodes {
         }
     }
 
-    /// The arguments of `lockstep` that start a node.
+    /// Returns the command-line arguments of `lockstep` that start the given node.
     List<String> arguments(int node) {
         List<String> peers = new ArrayList<>();
         for (int peer = 1; peer <= size(); peer++) {
@@ -118,9 +119,10 @@ final class LocalNodes {
         return arguments;
     }
 
-    /// Returns when all nodes are ready.
+    /// Starts all nodes, and waits until they are ready.
     ///
-    /// @return false if a node did not start, which is reported on standard error, or after [#stop()]
+    /// @return false if a node failed to start (the failure is printed on standard error), or if [#stop()] was
+    ///     called
     boolean start() throws IOException, InterruptedException {
         for (int node = 1; node <= size(); node++) {
             processes.add(launch(node));
@@ -131,21 +133,22 @@ final class LocalNodes {
             unready = awaitReady();
         }
         if (unready != 0 && !isStopping) {
-            System.err.println("lockstep: node" + unready + " did not start; the end of " + log(unready) + ":");
+            System.err.println("lockstep: node" + unready + " did not start; the last lines of " + log(unready) + ":");
             lastLines(log(unready)).forEach(line -> System.err.println("  " + line));
         }
         return unready == 0;
     }
 
-    /// Waits without a limit for nodes that answer, as long as all are running.
+    /// Waits until all nodes are ready. The timeout does not apply to a node whose API responds, but the wait
+    /// ends as soon as any node exits.
     ///
-    /// @return 0, or a node that has ended or does not answer
+    /// @return 0 if all nodes are ready, otherwise the number of a node that has exited or does not respond
     private int awaitReady() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         for (int node = 1; node <= size(); node++) {
             while (!isReady(node)) {
                 if (api(node).answers()) {
-                    // It is comparing its folder, which may be large.
+                    // The node is still scanning its folder, which may be large, so extend the deadline.
                     deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
                 }
                 OptionalInt ended = IntStream.rangeClosed(1, size())
@@ -165,7 +168,7 @@ final class LocalNodes {
         Files.createDirectories(log.toAbsolutePath().getParent());
         List<String> command = new ArrayList<>(Jvm.NODE.command());
         command.addAll(arguments(node));
-        // If this process ends for any reason, the pipe closes and the node stops.
+        // If this process exits for any reason, the node's standard input is closed and the node stops.
         command.add("--stop-at-end-of-input");
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("MALLOC_ARENA_MAX", "2");
@@ -191,7 +194,7 @@ final class LocalNodes {
         return lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
     }
 
-    /// @return whether a node was still running
+    /// Stops all nodes, and returns whether any node was still running.
     boolean stop() {
         isStopping = true;
         List<Process> alive = processes.stream().filter(Process::isAlive).toList();

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// A directory that is deleted on close.
+/// A temporary directory that is deleted, with everything in it, on close.
 record TemporaryHome(Path path) implements AutoCloseable {
-    /// @param parent on the desired disk
+    /// @param parent the directory in which the temporary directory is created; this selects the disk
     static TemporaryHome in(Path parent, String prefix) throws IOException {
         return new TemporaryHome(Files.createTempDirectory(parent, prefix));
     }

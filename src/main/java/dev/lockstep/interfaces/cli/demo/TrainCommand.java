@@ -42,21 +42,24 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Runs a cluster in this process for a few seconds with a typical load. With `-XX:AOTCacheOutput`, the JVM
-/// records the loaded classes and the hot code; nodes with that cache start faster and process their first edits
-/// faster. Leaves no files behind.
-@Command(name = "train", hidden = true, description = "Exercise a small cluster, for the JVM's ahead-of-time cache.")
+/// Runs a cluster in this process for a few seconds under a typical load. With `-XX:AOTCacheOutput`, the JVM
+/// records the loaded classes and the hot code in an ahead-of-time cache. Nodes that use this cache start faster
+/// and process their first edits faster. The command leaves no files behind.
+@Command(name = "train", hidden = true, description = "Run a small cluster under load to create the JVM's"
+        + " ahead-of-time cache.")
 public final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);
 
-    @Option(names = "--edits", description = "How many (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--edits", description = "Number of small edits (default: ${DEFAULT-VALUE}).")
     private int edits = 600;
 
-    @Option(names = "--files", description = "Copied at once (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--files", description = "Number of small files in the bulk copy (default: ${DEFAULT-VALUE}).")
     private int files = 4000;
 
-    @Option(names = "--medium-files", description = "Copied at once (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--medium-files",
+            description = "Number of medium-sized files in the bulk copy (default: ${DEFAULT-VALUE}).")
     private int mediumFiles = 250;
 
     private final List<Node> nodes = new ArrayList<>();
@@ -99,7 +102,7 @@ public final class TrainCommand implements Callable<Integer> {
         trainServers(Files.createDirectory(home.resolve("servers")));
     }
 
-    /// Real servers have keys and a configuration file.
+    /// Exercises the code that only real servers use: keys, configuration files and joining a cluster.
     private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
         NodeConfig first = configured(home, "first");
         try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {
@@ -126,7 +129,8 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /// Reads its file back, as a server does. The environment has no say: it may name a real folder.
+    /// Writes a configuration file and reads it back, as a real server does. Environment variables are
+    /// deliberately ignored, because they might name a real folder.
     private static NodeConfig configured(Path home, String name) throws IOException, InvalidConfiguration {
         Path file = home.resolve(name + ".toml");
         new ConfigFile(
@@ -145,13 +149,14 @@ public final class TrainCommand implements Callable<Integer> {
                 new Tuning.Fixed(Retention.DEFAULT));
     }
 
-    /// Commands have their own, smaller cache: loading the one for nodes would take longer than most commands run.
+    /// Creates the separate, smaller cache for short-lived commands. Loading the cache for nodes would take
+    /// longer than most commands run.
     private static void trainCommand(Path config) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(Jvm.COMMAND.training());
         command.addAll(List.of("status", "--config", config.toString()));
         int code = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (code != ExitCode.OK) {
-            throw new IOException("the command ended with " + code);
+            throw new IOException("`lockstep status` exited with status " + code);
         }
     }
 
@@ -179,7 +184,7 @@ public final class TrainCommand implements Callable<Integer> {
         return Node.start(config, line -> {}, cause -> NodeRun.fail(config, cause));
     }
 
-    /// Creates, edits, renames or deletes a file, on alternating nodes.
+    /// Creates, edits, renames or deletes one file, depending on `number`. The nodes take turns making the edits.
     private void edit(int number) throws IOException, InterruptedException {
         Path folder = folders.get(number / 8 % NODES);
         String name = "f" + number % 40;
@@ -199,9 +204,11 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /// Copies a directory of files into one folder. Those of medium size do not travel in the log.
+    /// Copies a directory of files into the first node's folder, and waits until all nodes have them.
+    /// Medium-sized files exercise the transfer of file contents outside the log.
     private void copyMany(String directory, int count, int words) throws IOException, InterruptedException {
-        // The first half is moved in, and found by listing; the other one has events.
+        // The first half of the files is moved into the folder, so the node finds them by listing the directory.
+        // The second half is written in place, so the node receives inotify events.
         Path outside = folders.getFirst().resolveSibling(directory);
         Path copied = folders.getFirst().resolve(directory);
         for (int file = 0; file < count; file++) {
@@ -245,7 +252,7 @@ public final class TrainCommand implements Callable<Integer> {
     private static void await(String change, Path path, DirectoryStream.Filter<Path> hasArrived)
             throws IOException, InterruptedException {
         if (!Polling.every(Duration.ofNanos(200_000)).atMost(ARRIVAL_MAX).until(() -> hasArrived.accept(path))) {
-            throw new IOException(change + " did not arrive: " + path);
+            throw new IOException(change + " was not replicated in time: " + path);
         }
     }
 }

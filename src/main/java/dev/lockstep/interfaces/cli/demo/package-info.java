@@ -1,5 +1,5 @@
-/// Clusters on one machine, for the demo, the benchmark and the training of the JVM's cache. In: options. Out:
-/// running nodes.
+/// Runs clusters on a single machine: for the demo, for the benchmark, and for the training run that creates the
+/// JVM's ahead-of-time caches. The input is command-line options, and the result is a set of running nodes.
 ///
 /// May use `api`, `cli.client`, `cli.config`, `cli.server`, `cli.text`, `members`, `members.setup`, `node`,
 /// `node.config`, `node.status` and `state`.

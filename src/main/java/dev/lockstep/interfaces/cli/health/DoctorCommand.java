@@ -28,9 +28,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        description =
-                "Check this server's nodes, their folders and the machine, and print every problem with its remedy."
-                        + " With --folder: check only that directory, also before it is replicated.")
+        description = "Check this server's nodes, their folders and the machine, and print every problem with"
+                + " advice on how to fix it. With --folder, check only that directory, which does not have to be"
+                + " replicated yet.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration LINES_TIMEOUT = Duration.ofMinutes(3);
 
@@ -39,9 +39,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description =
-                    "If there is no problem here, end with status 8 or 9 if somebody has to act elsewhere, later or"
-                            + " now.")
+            description = "If this server has no problem but the cluster needs attention, exit with status 8"
+                    + " (act later) or 9 (act now).")
     private boolean isCheck;
 
     private int ofCluster = ExitCode.OK;
@@ -86,7 +85,7 @@ public final class DoctorCommand implements Callable<Integer> {
             ClusterView cluster = client.cluster();
             checkCluster(cluster, findings);
             for (PlaceOffers.Offer offer : new PlaceOffers(client, cluster).all()) {
-                findings.warning(offer.fact() + ", and not here", "if this server needs it: " + offer.command());
+                findings.warning(offer.fact() + ", but not on this server", "to add it here, run: " + offer.command());
             }
             ApiClient.Answer trials = client.post("/v1/lines", new RequestBodies.Empty(), LINES_TIMEOUT);
             LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
@@ -100,18 +99,20 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.problem(silent.fact(), silent.wayOut());
             checkConfiguration(node.configuration(), findings);
         } catch (ApiClient.Refused refused) {
-            String fact = "the node does not say how it is: " + refused.getMessage();
+            String fact = "the node did not report its status: " + refused.getMessage();
             if (refused.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
                 findings.unseen(fact);
             } else {
-                findings.problem(fact, "see its log and the load of this machine, then run this command again");
+                findings.problem(fact, "check the node's log and the load on this machine, then run this"
+                        + " command again");
             }
         } catch (IOException | IllegalArgumentException wrong) {
-            findings.problem(String.valueOf(wrong.getMessage()), "then run this command again");
+            findings.problem(String.valueOf(wrong.getMessage()), "fix this problem, then run this command again");
         }
     }
 
-    /// Has no values if the resource is for administrators only, or the node is an older build that lacks it.
+    /// Parses the response. Returns an empty record if the resource is restricted to administrators, or if the
+    /// node runs an older version that does not have the resource.
     private static <T extends Record> T ifOffered(ApiClient.Answer answer, Class<T> type) throws IOException {
         boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
                 && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
@@ -122,7 +123,7 @@ public final class DoctorCommand implements Callable<Integer> {
         ofCluster = ExitCode.worse(ofCluster, ExitCode.of(cluster));
         for (ClusterView.Row other : cluster.nodes()) {
             if (!other.answers()) {
-                findings.warning(other.node() + ": " + other.why(), "lockstep status says what to do");
+                findings.warning(other.node() + ": " + other.why(), "run `lockstep status` to see what to do");
             }
         }
     }
@@ -138,27 +139,30 @@ public final class DoctorCommand implements Callable<Integer> {
                 config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
             }
         } catch (InvalidConfiguration unknown) {
-            // The node runs without that file, as in the demo, or this user may not read it.
+            // Skip the check. Either the node runs without a configuration file, as in the demo, or this user is
+            // not allowed to read the file.
         }
     }
 
-    /// Finds the reason why the node is not running.
+    /// Checks the configuration and the folder to find out why the node is not running.
     private void checkConfiguration(Path path, Findings findings) {
         if (Files.notExists(path)) {
-            findings.problem("there is no configuration " + path, "make one: lockstep init, or lockstep join");
+            findings.problem("there is no configuration file " + path,
+                    "create it with `lockstep init` or `lockstep join`");
             return;
         }
         if (!Files.isReadable(path)) {
-            findings.unseen("user " + System.getProperty("user.name") + " may not read the configuration " + path);
+            findings.unseen("user " + System.getProperty("user.name") + " may not read the configuration file " + path);
             return;
         }
         try {
             NodeConfig config = configured(path);
-            findings.good("the configuration " + path + " can be read");
+            findings.good("the configuration file " + path + " can be read");
             config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
             FolderCheck.run(config.folder(), findings);
             if (Files.exists(config.state()) && !Files.isReadable(config.state())) {
-                findings.unseen("user " + System.getProperty("user.name") + " may not look into " + config.state());
+                findings.unseen("user " + System.getProperty("user.name") + " may not read the directory "
+                        + config.state());
             } else {
                 config.check(Machine.real());
             }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The findings of `lockstep doctor`, in order.
+/// Collects the findings of `lockstep doctor` in order, and formats them as text or JSON.
 final class Findings {
     private final List<Noted> lines = new ArrayList<>();
     private final String asRoot;
@@ -17,8 +17,8 @@ final class Findings {
     private int problems;
     private boolean isPartial;
 
-    /// @param level `ok`, `warning`, `unseen` or `problem`
-    /// @param folder null unless the server has several
+    /// @param level `ok`, `warning`, `unseen` (could not be checked) or `problem`
+    /// @param folder the folder that the finding is about; null if the server has only one folder
     private record Noted(
             String level,
             String fact,
@@ -35,12 +35,12 @@ final class Findings {
         }
     }
 
-    /// @param asRoot the command that can check everything
+    /// @param asRoot the `sudo` command that is suggested when a check fails for lack of permissions
     Findings(String asRoot) {
         this.asRoot = asRoot;
     }
 
-    /// The next findings are about this folder.
+    /// Assigns all following findings to the given folder.
     void begin(Path next) {
         folder = next.toString();
     }
@@ -49,12 +49,12 @@ final class Findings {
         lines.add(new Noted("ok", fact, null, folder));
     }
 
-    /// A finding that may be intended.
+    /// Records a condition that is suspicious but may be intentional.
     void warning(String fact, String cure) {
         lines.add(new Noted("warning", fact, cure, folder));
     }
 
-    /// A check that this user has no permission for.
+    /// Records a check that could not be made because this user lacks the permissions.
     void unseen(String fact) {
         isPartial = true;
         lines.add(new Noted("unseen", fact, asRoot, folder));
@@ -73,7 +73,7 @@ final class Findings {
         return JsonMapper.shared().writeValueAsString(Map.of("findings", lines)) + "\n";
     }
 
-    /// The report for the user.
+    /// Returns the human-readable report.
     @Override
     public String toString() {
         String sum = problems == 0 ? "no problem found" : problems == 1 ? "1 problem" : problems + " problems";

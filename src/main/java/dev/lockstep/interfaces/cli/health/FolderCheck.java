@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Checks a directory: permissions, free space, and files that must not be replicated individually.
+/// Checks a directory's permissions and free space. Also looks for databases and Git repositories, which are
+/// unsafe to replicate file by file.
 final class FolderCheck {
     private static final int DEPTH_MAX = 6;
     private static final int VISITED_MAX = 200_000;
@@ -28,34 +29,36 @@ final class FolderCheck {
 
     private FolderCheck() {}
 
-    /// Read-only.
+    /// Runs all checks. No existing file is changed.
     static void run(Path folder, Findings findings) {
         String user = System.getProperty("user.name");
         if (Files.notExists(folder) || Files.isRegularFile(folder)) {
-            findings.problem("there is no directory " + folder, "create it, or mount its disk");
+            findings.problem("there is no directory " + folder, "create the directory, or mount its disk");
             return;
         }
         if (!Files.isReadable(folder) || !Files.isExecutable(folder)) {
-            findings.unseen("user " + user + " may not look into " + folder);
+            findings.unseen("user " + user + " may not read the directory " + folder);
             return;
         }
         files(folder, user, findings);
         try {
-            room(folder, findings);
+            freeSpace(folder, findings);
             unsuitable(folder, findings);
         } catch (IOException failed) {
-            findings.problem(folder + " cannot be read: " + failed.getMessage(), "see what its disk says: dmesg");
+            findings.problem(folder + " cannot be read: " + failed.getMessage(),
+                    "check the kernel log for disk errors: dmesg");
         }
     }
 
-    /// Tries with real files, which are removed again.
+    /// Checks that the folder is writable and supports atomic replacement, using test files that are removed
+    /// afterwards.
     private static void files(Path folder, String user, Findings findings) {
         try {
             if (!FolderTrial.hasNoGap(folder)) {
                 findings.warning(
-                        "the file system of " + folder + " cannot exchange two names",
-                        "a file that another node has changed is missing for a moment while it is replaced; ext4, xfs"
-                                + " and btrfs have no such gap");
+                        "the file system of " + folder + " cannot swap two files atomically",
+                        "a file is briefly missing while it is replaced with a version from another node; ext4,"
+                                + " xfs and btrfs do not have this problem");
             }
             String refusal = InstalledService.refusal(folder);
             if (refusal == null) {
@@ -67,29 +70,30 @@ final class FolderCheck {
             if (user.equals("root")) {
                 findings.problem(
                         folder + " cannot be written: " + refused.getMessage(),
-                        "see whether its disk is mounted read-only: findmnt -T " + folder);
+                        "check whether its disk is mounted read-only: findmnt -T " + folder);
             } else {
                 findings.unseen(
-                        "user " + user + " may not write to " + folder + ", and cannot tell whether the node may");
+                        "user " + user + " may not write to " + folder
+                                + ", so the node's write access could not be checked");
             }
         }
     }
 
-    private static void room(Path folder, Findings findings) throws IOException {
+    private static void freeSpace(Path folder, Findings findings) throws IOException {
         FileStore disk = Files.getFileStore(folder);
         long free = disk.getUsableSpace();
-        String room = free < 1L << 30 ? (free >> 20) + " MB" : (free >> 30) + " GB";
+        String size = free < 1L << 30 ? (free >> 20) + " MB" : (free >> 30) + " GB";
         if (NodeStatus.isNearlyFull(disk.getTotalSpace(), free)) {
-            findings.problem("only " + room + " are free at " + folder, "free some room on " + disk);
+            findings.problem("only " + size + " are free at " + folder, "free up disk space on " + disk);
         } else {
-            findings.good(room + " are free at " + folder);
+            findings.good(size + " are free at " + folder);
         }
     }
 
     private static void unsuitable(Path folder, Findings findings) throws IOException {
         Map<String, String> found = new TreeMap<>();
         int[] visited = {0};
-        List<Path> closed = new ArrayList<>();
+        List<Path> denied = new ArrayList<>();
         Files.walkFileTree(folder, EnumSet.noneOf(FileVisitOption.class), DEPTH_MAX, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
@@ -99,8 +103,9 @@ final class FolderCheck {
                 }
                 if (name.equals(".git")) {
                     found.putIfAbsent(
-                            "a git repository: " + directory,
-                            "fine if only one server commits; else push to a bare repository elsewhere");
+                            "found a git repository: " + directory,
+                            "this is safe if only one server commits; otherwise, push to a bare repository"
+                                    + " outside the folder");
                     return FileVisitResult.SKIP_SUBTREE;
                 }
                 return FileVisitResult.CONTINUE;
@@ -110,8 +115,9 @@ final class FolderCheck {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 if (DATABASE.matcher(String.valueOf(file.getFileName())).matches()) {
                     found.putIfAbsent(
-                            "files of a running database: " + file.getParent(),
-                            "move it out and replicate it by its own means; its dumps are welcome here");
+                            "found files of a running database: " + file.getParent(),
+                            "move the database out of the folder and use its own replication; database dumps are"
+                                    + " safe to keep in the folder");
                 }
                 return ++visited[0] < VISITED_MAX ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
             }
@@ -119,15 +125,15 @@ final class FolderCheck {
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failed) {
                 if (failed instanceof AccessDeniedException) {
-                    closed.add(file);
+                    denied.add(file);
                 }
                 return FileVisitResult.CONTINUE;
             }
         });
         found.forEach(findings::warning);
-        if (!closed.isEmpty()) {
-            findings.unseen("user " + System.getProperty("user.name") + " may not look into "
-                    + (closed.size() == 1 ? "" : closed.size() + " directories, such as ") + closed.getFirst());
+        if (!denied.isEmpty()) {
+            findings.unseen("user " + System.getProperty("user.name") + " may not read "
+                    + (denied.size() == 1 ? "" : denied.size() + " directories, such as ") + denied.getFirst());
         }
     }
 }

@@ -9,12 +9,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/// The state of one folder of this server, in one line.
+/// A one-line summary of the state of one folder on this server.
 ///
-/// @param state `running`, `stopped`, or `down` if its node should run and does not say that it does
+/// @param state `running`, `stopped`, or `down` if the folder's node should be running but its status is
+///     unavailable
 /// @param code  the exit status of `status --check` for this folder alone
 public record FolderSummary(Path folder, String state, int code, String text) {
-    /// Asks the node that a file configures.
+    /// Queries the node that the given configuration file describes, and summarizes its state.
     public static FolderSummary of(Path config) {
         Path folder = Folders.name(config);
         try {
@@ -28,7 +29,8 @@ public record FolderSummary(Path folder, String state, int code, String text) {
         }
     }
 
-    /// A failing hook is shown at its server alone, not in the verdict.
+    /// Returns the verdict's title, followed by each node that needs attention later. The nodes are added because
+    /// the verdict does not mention some problems, such as a failing hook.
     private static String text(ClusterView cluster) {
         return cluster.verdict().title()
                 + cluster.nodes().stream()

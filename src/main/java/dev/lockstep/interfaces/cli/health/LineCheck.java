@@ -6,19 +6,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/// Turns the measurements of the lines into findings of `lockstep doctor`.
+/// Turns the measurements of the network links to other members into findings of `lockstep doctor`.
 final class LineCheck {
     private LineCheck() {}
 
-    /// A member that does not answer at all is reported by the cluster's status.
+    /// Reports the result for each link. A member that does not respond at all is skipped, because the cluster
+    /// check already reports it.
     static void run(List<LineTrial> lines, Findings findings) {
         for (LineTrial line : lines) {
-            String name = "the line to " + line.node();
+            String name = "the link to " + line.node();
             switch (line.passes()) {
                 case "small" ->
                     findings.problem(
-                            name + " carries small packets and loses large ones",
-                            "lower the MTU of the tunnel or the interface on the way: ip link set dev NAME mtu 1280");
+                            name + " delivers small packets but drops large packets",
+                            "lower the MTU of the tunnel or interface that the link uses: ip link set dev"
+                                    + " NAME mtu 1280");
                 case "all" -> findings.good(name + ": " + figures(line));
                 default -> {}
             }

@@ -13,10 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The places that other members have and this server lacks, each with the command that makes it here. Nothing is
-/// mounted, and the paths are untrusted text.
+/// Suggests the directories that other members have added with `lockstep place` and this server has not, each
+/// with the command that adds it here. This class mounts nothing. The paths come from other servers, so they are
+/// untrusted text.
 public final class PlaceOffers {
-    /// For the first report of another member.
+    /// How long a newly started node is given to receive the first report from another member.
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
@@ -35,7 +36,8 @@ public final class PlaceOffers {
         return new PlaceOffers(node, node.cluster());
     }
 
-    /// Prints the offers of a node that has just been started. A failure does not end the command, or the node.
+    /// Prints the suggestions for a node that has just been started. If they cannot be fetched, only a message is
+    /// printed, and the command and the node keep running.
     public static void afterStart(ApiClient node) throws InterruptedException {
         try {
             Polling.every(ASK_AGAIN)
@@ -43,12 +45,13 @@ public final class PlaceOffers {
                     .poll(() -> of(node), PlaceOffers::hasHeardOthers)
                     .tellOffers();
         } catch (IOException unknown) {
-            LogFormat.tell("`lockstep place` lists the places of other servers, which are not known yet: "
-                    + unknown.getMessage());
+            LogFormat.tell("could not list the directories that other servers have added; run `lockstep place`"
+                    + " later to see them: " + unknown.getMessage());
         }
     }
 
-    /// Also true for the only member. A node that has just joined may know no member yet.
+    /// Returns whether another member has reported, or this node is the only member. Returns false if the member
+    /// list is still empty, as it may be just after the node has joined.
     private boolean hasHeardOthers() {
         int members = cluster.nodes().size();
         return members > 0 && members - unheard().size() >= Math.min(members, 2);
@@ -61,20 +64,22 @@ public final class PlaceOffers {
                 .toList();
     }
 
-    /// Prints the offers, and the members that may have further places.
+    /// Prints the suggestions, followed by the members that have not reported and so may have added more
+    /// directories.
     public void tell() {
         tellOffers();
         if (!unheard().isEmpty()) {
-            LogFormat.tell("no answer from " + String.join(", ", unheard()) + ", which may have further places in "
-                    + ShellWord.of(cluster.folder()));
+            LogFormat.tell("no answer from " + String.join(", ", unheard())
+                    + ", which may have added more directories to " + ShellWord.of(cluster.folder()));
         }
     }
 
     private void tellOffers() {
-        all().forEach(offer -> LogFormat.tell(offer.fact() + "; to have it here, too: " + offer.command()));
+        all().forEach(offer -> LogFormat.tell(offer.fact() + "; to add it on this server, run: " + offer.command()));
     }
 
-    /// Empty for an ordinary user, and from an older build.
+    /// Returns all suggestions. The list is empty if the user is not an administrator, or the node runs an older
+    /// version.
     List<Offer> all() {
         return cluster.offeredPlaces().stream().map(this::offer).toList();
     }
@@ -85,12 +90,13 @@ public final class PlaceOffers {
         String nodes = String.join(", ", place.nodes());
         boolean isOwnName = directory.substring(directory.lastIndexOf('/') + 1).equals(name);
         return new Offer(
-                ShellWord.of(directory) + " is a place on " + nodes,
+                ShellWord.of(directory) + " was added with `lockstep place` on " + nodes,
                 "sudo lockstep place " + ShellWord.of(directory) + (isOwnName ? "" : " --as=" + ShellWord.of(name))
                         + selection());
     }
 
-    /// The option that leads a command to this node from any directory.
+    /// Returns the `--api` or `--folder` option that makes the suggested command use this node, regardless of the
+    /// working directory. Returns an empty string if no option is needed.
     private String selection() {
         String folder = cluster.folder();
         Path first = Candidate.usualConfiguration();

@@ -4,7 +4,7 @@ import dev.lockstep.cluster.members.setup.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/// Checks the secret file of a node. No finding contains a line of that file.
+/// Checks the secret file of a node. The findings never quote the content of that file.
 final class SecretCheck {
     private SecretCheck() {}
 
@@ -19,10 +19,11 @@ final class SecretCheck {
             for (String doubt : secret.doubts()) {
                 findings.warning(
                         file + ": " + doubt,
-                        "put a comment on a line of its own that begins with \"# \"; make a secret by `openssl rand -hex 32`");
+                        "put each comment on its own line, starting with \"# \"; generate a secret with `openssl"
+                                + " rand -hex 32`");
             }
         } catch (IOException unreadable) {
-            // Reported above.
+            // `secret.problem()` above has already reported that the file is unreadable.
         }
     }
 }

@@ -23,22 +23,23 @@ final class StatusCheck {
             findings.good("a majority of the members is connected");
         } else {
             findings.problem(
-                    "no majority of the members is connected: changes wait",
-                    "start the other nodes, and check that port and firewall let them through: lockstep members");
+                    "no majority of the members is connected, so changes cannot be committed",
+                    "start the other nodes, and check that no firewall blocks their ports; `lockstep members`"
+                            + " lists them");
         }
         status.misfits().forEach(why -> findings.problem(why, "see docs/upgrading.md"));
         for (LoosePlace place : status.loosePlaces()) {
-            findings.problem("the place " + looseness(place), "mend it: " + mending(place));
+            findings.problem("the added directory " + looseness(place), "to fix it, run: " + repairCommand(place));
         }
         if (status.deletionsHalted() != null) {
             findings.problem(
                     "deletions are halted: " + status.deletionsHalted(),
-                    "bring the files back, or if they were deleted on purpose: lockstep resume --deletions");
+                    "restore the missing files, or, if they were deleted on purpose, run: lockstep resume --deletions");
         }
         if (!status.watch().equals("ok")) {
             findings.warning(
-                    "changes are found late: " + status.watchReason(),
-                    "raise the limit: sysctl fs.inotify.max_user_watches=1048576");
+                    "local changes are detected with a delay: " + status.watchReason(),
+                    "raise the inotify limit: sysctl fs.inotify.max_user_watches=1048576");
         }
         if (status.noLeases() != null) {
             findings.warning(status.noLeases(), "see docs/open-files.md");
@@ -48,10 +49,12 @@ final class StatusCheck {
         entries(status.unreadable(), "cannot be read", findings);
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
-            findings.warning("owners or rights are not as agreed: " + owners, "see docs/owner.md");
+            findings.warning("some owners or permissions could not be applied on this server: " + owners,
+                    "see docs/owner.md");
         }
         if (status.conflicts() > 0) {
-            findings.warning(status.conflicts() + " conflict copies wait for a decision", "lockstep conflicts");
+            findings.warning(status.conflicts() + " conflict copies are unresolved",
+                    "list them with `lockstep conflicts`");
         }
         new UndoneText(status.undone()).check(findings);
         openFiles(status.pid(), findings);
@@ -61,8 +64,8 @@ final class StatusCheck {
         return place.directory() + " is not replicated: " + place.reason();
     }
 
-    /// The command for a loose place, quoted for a shell.
-    static String mending(LoosePlace place) {
+    /// Returns the shell command that mounts the added directory again after it has stopped being replicated.
+    static String repairCommand(LoosePlace place) {
         return "sudo lockstep place " + ShellWord.of(place.directory());
     }
 
@@ -78,8 +81,8 @@ final class StatusCheck {
             Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc", Long.toString(pid), "limits")));
             if (limit.find() && Long.parseLong(limit.group(1)) < OPEN_FILES_MIN) {
                 findings.warning(
-                        "the node may have only " + limit.group(1) + " files open at once",
-                        "start it with more: ulimit -n " + OPEN_FILES_MIN);
+                        "the node is limited to " + limit.group(1) + " open files",
+                        "raise the limit before starting the node: ulimit -n " + OPEN_FILES_MIN);
             }
         } catch (IOException ofAnotherUser) {
             findings.unseen("the limits of process " + pid + " cannot be read");

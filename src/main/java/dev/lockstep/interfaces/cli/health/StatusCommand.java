@@ -26,28 +26,28 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description =
-                "Show the state of the cluster and its nodes, and what to do about problems. With a path, show on which servers it is, and why it is not on the others.")
+        description = "Show the state of the cluster and its nodes, and what to do about problems. With a path,"
+                + " show which servers have that file or directory, and why the other servers do not.")
 public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder.")
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file or directory in the folder.")
     private @Nullable String path;
 
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--json", description = "Print the API's JSON of one node.")
+    @Option(names = "--json", description = "Print the status of one node as JSON, as the API returns it.")
     private boolean isJson;
 
-    @Option(names = "--wide", description = "Also show each node's lag, waiting changes, entries and address.")
+    @Option(names = "--wide", description = "Also show each node's lag, pending changes, entries and address.")
     private boolean isWide;
 
     @Option(
             names = "--check",
-            description =
-                    "End with status 8 or 9 if somebody has to act for any folder, later or now, such as when a server is down.")
+            description = "Exit with status 8 (act later) or 9 (act now) if any folder needs attention, for"
+                    + " example because a server is down.")
     private boolean isCheck;
 
     @Override
@@ -56,7 +56,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (asked != null && (isCheck || isWide)) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
-                    "--check and --wide are about the whole cluster: leave out the path");
+                    "--check and --wide apply to the whole cluster and cannot be combined with a path");
         }
         if (asked != null) {
             return api.run(client -> printPath(client, asked));
@@ -87,7 +87,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
-        // First, because the node then asks the members for their builds.
+        // Request the cluster view first, because that makes the node ask the other members for their versions.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         try {

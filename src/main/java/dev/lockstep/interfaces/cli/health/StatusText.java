@@ -20,25 +20,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Formats the state of the cluster: the verdict and the recommended steps, a table of the members, and entries
-/// with problems.
+/// Formats the output of `lockstep status`: the overall verdict with the recommended steps, a table of the
+/// members, and the entries that have problems.
 final class StatusText {
     private static final int PATHS_SHOWN = 10;
     private static final List<String> HEAD = List.of("NODE", "ROLE", "PLACED", "STATE");
     private static final List<String> WIDE_HEAD =
             List.of("NODE", "ROLE", "STATE", "PLACED", "BEHIND", "PENDING", "TO PLACE", "ENTRIES", "ADDRESS");
     private static final Set<String> NUMBERS = Set.of("PLACED", "BEHIND", "PENDING", "TO PLACE", "ENTRIES");
-    /// The usual width of a terminal.
+    /// The width at which text is wrapped, which is the usual width of a terminal.
     private static final int COLUMNS = 80;
 
     private StatusText() {}
 
-    /// @param statuses of the nodes that were asked directly, by node id
+    /// @param statuses the status of each node that was queried directly, by node id
     static String of(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, HEAD);
     }
 
-    /// With the columns of the first release, in their order.
+    /// Formats the output of `status --wide`, whose table has the same columns and column order as in the first
+    /// release.
     static String wide(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, WIDE_HEAD);
     }
@@ -55,7 +56,7 @@ final class StatusText {
         appendHistory(text, cluster.history());
         appendBuilds(text, cluster.nodes());
         cluster.transfers().forEach(transfer -> appendTransfer(text, transfer));
-        statuses.forEach((node, status) -> appendTroubles(text, node, status));
+        statuses.forEach((node, status) -> appendFaults(text, node, status));
         return text.toString();
     }
 
@@ -96,7 +97,7 @@ final class StatusText {
         return Objects.toString(value, "-");
     }
 
-    /// Wraps the last column.
+    /// Appends a table with aligned columns. In the default table, the last column is word-wrapped.
     private static void appendTable(StringBuilder text, List<List<String>> rows) {
         List<String> head = rows.getFirst();
         for (List<String> row : rows) {
@@ -117,9 +118,9 @@ final class StatusText {
         }
     }
 
-    /// Wraps a text between words. Continuation lines are aligned with its first word.
+    /// Appends word-wrapped text. Continuation lines are aligned with the first word of the text.
     ///
-    /// @param before prefix of the first line
+    /// @param before the prefix of the first line
     private static void append(StringBuilder text, String before, String words) {
         StringBuilder line = new StringBuilder(before);
         for (String word : words.split(" ")) {
@@ -166,7 +167,7 @@ final class StatusText {
         }
     }
 
-    /// Only while the members run different builds.
+    /// Appends the version that each member runs, but only if the versions differ.
     private static void appendBuilds(StringBuilder text, List<ClusterView.Row> nodes) {
         Map<String, List<String>> runners = new LinkedHashMap<>();
         for (ClusterView.Row node : nodes) {
@@ -182,9 +183,10 @@ final class StatusText {
         }
     }
 
-    private static void appendTroubles(StringBuilder text, String node, NodeStatus status) {
+    private static void appendFaults(StringBuilder text, String node, NodeStatus status) {
         for (LoosePlace place : status.loosePlaces()) {
-            line(text, node, "loose place", StatusCheck.looseness(place) + "; mend it: " + StatusCheck.mending(place));
+            line(text, node, "loose place", StatusCheck.looseness(place) + "; to fix it, run: "
+                    + StatusCheck.repairCommand(place));
         }
         if (status.noLeases() != null) {
             line(text, node, "warning", status.noLeases());
@@ -209,7 +211,7 @@ final class StatusText {
         appendCheck(text, node, status.selfCheck());
     }
 
-    /// First the paths whose reason is known.
+    /// Returns one line for each pending path. Paths with a known reason for the delay come first.
     private static List<String> pending(NodeStatus status) {
         Map<String, String> lines = new LinkedHashMap<>();
         status.waiting().forEach(one -> lines.put(one.path(), one.path() + " " + one.reason()));
@@ -217,7 +219,7 @@ final class StatusText {
         return List.copyOf(lines.values());
     }
 
-    /// Only if the node has found damage: most never do.
+    /// Appends the result of the node's self-check, but only if the check has found damage, which is rare.
     private static void appendCheck(StringBuilder text, String node, SelfCheck.State check) {
         long repaired = check.repaired();
         int left = check.differences().size();

@@ -5,11 +5,11 @@ import dev.lockstep.interfaces.node.status.UndoneStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Describes the changes that a node has undone, for `status` and `doctor`.
+/// Describes the local changes that a node has reverted ("undone"), for `status` and `doctor`.
 record UndoneText(UndoneStatus undone) {
-    private static final String REMEDY = "delete those that nobody needs, or set undone-age (docs/readers.md)";
+    private static final String REMEDY = "delete the copies that you do not need, or set undone-age (docs/readers.md)";
 
-    /// None if the node has undone nothing.
+    /// Returns the lines for `status`. The list is empty if the node has not reverted any change.
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (undone.changes() > 0) {
@@ -22,22 +22,23 @@ record UndoneText(UndoneStatus undone) {
             lines.add(count(undone.unsent(), "version is", "versions are") + " not in the history yet");
         }
         if (undone.isLarge()) {
-            lines.add("WARNING: the copies take much room; " + REMEDY);
+            lines.add("WARNING: the copies of reverted files use a lot of disk space; " + REMEDY);
         }
         return lines;
     }
 
     void check(Findings findings) {
         if (undone.changes() > 0) {
-            findings.warning("undone here: " + changes(), "write on a server, or name such files in .lockstepignore");
+            findings.warning("this node has reverted " + changes(), "make changes on a node that is allowed to"
+                    + " write, or list these files in .lockstepignore");
         }
         if (undone.isLarge()) {
-            findings.problem("undone files take much room: " + copies(), REMEDY);
+            findings.problem("the copies of reverted files use a lot of disk space: " + copies(), REMEDY);
         }
     }
 
     private String changes() {
-        return count(undone.changes(), "change", "changes") + " since the start"
+        return count(undone.changes(), "change", "changes") + " since the node started"
                 + (undone.lastWritten() == null ? "" : ", such as " + undone.lastWritten());
     }
 

@@ -25,13 +25,14 @@ import org.tomlj.TomlArray;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
-/// A command that this server runs after changes.
+/// A command that this server runs after files have changed.
 ///
-/// @param folder    whose changes count; null for the one that the command selects, usually the first
-/// @param paths     patterns as in `.lockstepignore`; empty for all paths
-/// @param run       shell command, for `sh -c`
-/// @param isAtStart whether to run it once when the hook is new
-/// @param timeout   after which the command is stopped
+/// @param folder    the folder whose changes trigger the hook; null for the folder that `lockstep hooks` selects,
+///     which is usually the server's first folder
+/// @param paths     the patterns of the watched paths, in `.lockstepignore` syntax; empty to watch all paths
+/// @param run       the shell command, which is run with `sh -c`
+/// @param isAtStart whether to run the command once when the hook is new, without waiting for a change
+/// @param timeout   the time after which the command is killed
 public record Hook(
         String name, @Nullable Path folder, List<String> paths, String run, boolean isAtStart, Duration timeout) {
     public static final Path FILE = Path.of("/etc/lockstep/hooks.toml");
@@ -49,11 +50,13 @@ public record Hook(
         this(name, null, paths, run, isAtStart, timeout);
     }
 
-    /// Reads a file that only root and this user can change.
+    /// Reads the hooks from a file. The file must be writable only by root or by the current user.
     ///
-    /// @param mounted directories whose paths are a mistake in a pattern, with the pattern that is meant
-    /// @param warn    receives a line for each value that is wrong, and does not keep the hook from running
-    /// @throws InvalidConfiguration with the mistake and a correct example in one line
+    /// @param mounted maps each replicated directory of this server to its path inside the folder; used to
+    ///     correct patterns that were written as absolute paths
+    /// @param warn    receives one warning for each value that is wrong but does not make the file invalid
+    /// @throws InvalidConfiguration if the file is invalid; the one-line message gives the mistake and a correct
+    ///     example
     static List<Hook> read(Path file, Map<Path, String> mounted, Consumer<String> warn) throws InvalidConfiguration {
         try {
             requireOwn(file);
@@ -67,7 +70,7 @@ public record Hook(
             for (String name : parsed.keySet()) {
                 if (!(parsed.get(List.of(name)) instanceof TomlTable table)) {
                     throw new InvalidConfiguration(
-                            file + ": " + name + " belongs below the name of a hook, such as" + " [reload-nginx]");
+                            file + ": " + name + " must be inside a hook's section, such as [reload-nginx]");
                 }
                 String where = file + ", [" + name + "]: ";
                 Hook hook = hook(where, name, table, mounted, line -> warn.accept(where + line));
@@ -76,7 +79,7 @@ public record Hook(
             }
             return hooks;
         } catch (IOException unreadable) {
-            throw new InvalidConfiguration("cannot read the hooks " + file + ": " + unreadable.getMessage());
+            throw new InvalidConfiguration("cannot read the hooks file " + file + ": " + unreadable.getMessage());
         }
     }
 
@@ -92,8 +95,8 @@ public record Hook(
         boolean isOpen = attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)
                 || attributes.permissions().contains(PosixFilePermission.GROUP_WRITE);
         if (isOthers || isOpen) {
-            throw new InvalidConfiguration(file + " may be changed by others, who could run commands by it: chown root "
-                    + file + " && chmod 644 " + file);
+            throw new InvalidConfiguration(file + " may be changed by other users, who could use it to run"
+                    + " commands; to fix this, run: chown root " + file + " && chmod 644 " + file);
         }
     }
 
@@ -101,27 +104,29 @@ public record Hook(
             String where, String name, TomlTable table, Map<Path, String> mounted, Consumer<String> warn)
             throws InvalidConfiguration {
         if (!NAME.matcher(name).matches()) {
-            throw new InvalidConfiguration(where + "a name has letters, digits, - and _");
+            throw new InvalidConfiguration(where + "a hook name must consist of 1 to 64 letters, digits, - and _");
         }
         for (String key : table.keySet()) {
             if (!KEYS.contains(key)) {
                 throw new InvalidConfiguration(
-                        where + "no such key: " + key + "; known are folder, paths, run, at-start, timeout");
+                        where + "no such key: " + key + "; the valid keys are folder, paths, run, at-start, timeout");
             }
         }
         if (!(table.get("run") instanceof String run) || run.isBlank()) {
-            throw new InvalidConfiguration(where + "say what to run: run = \"systemctl reload nginx\"");
+            throw new InvalidConfiguration(where
+                    + "the command is missing; add a line such as run = \"systemctl reload nginx\"");
         }
         List<String> paths = new ArrayList<>();
         if (table.get("paths") instanceof TomlArray array) {
             array.toList().forEach(path -> paths.add(String.valueOf(path)));
         } else if (table.contains("paths")) {
-            throw new InvalidConfiguration(where + "write a list: paths = [\"nginx/\"]");
+            throw new InvalidConfiguration(where + "paths must be a list, such as paths = [\"nginx/\"]");
         }
         new HookPaths(mounted).problems(paths).forEach(warn);
         SavedText.invisibleCharacter(run)
                 .ifPresent(character ->
-                        warn.accept("run has " + character + ", which the shell does not take for a space"));
+                        warn.accept("the run command contains " + character
+                                + ", which the shell does not treat as a space"));
         try {
             return new Hook(
                     name,
@@ -137,7 +142,7 @@ public record Hook(
 
     private static @Nullable Path folder(@Nullable Object value) {
         if (value != null && !(value instanceof String path && path.startsWith("/"))) {
-            throw new IllegalArgumentException("write the whole path of the folder: folder = \"/srv/photos\"");
+            throw new IllegalArgumentException("folder must be an absolute path, such as folder = \"/srv/photos\"");
         }
         if (value == null) {
             return null;
@@ -153,7 +158,7 @@ public record Hook(
             return Boolean.TRUE.equals(value);
         }
         boolean isMeant = YES.contains(value.toString().toLowerCase(Locale.ROOT));
-        warn.accept("at-start is true or false, without quotes; " + value + " is taken as " + isMeant);
+        warn.accept("at-start must be true or false, without quotes; " + value + " is treated as " + isMeant);
         return isMeant;
     }
 
@@ -162,8 +167,8 @@ public record Hook(
                 ? USUAL_TIMEOUT
                 : Duration.ofSeconds(Amount.seconds(SavedText.withOrdinarySpaces(value.toString()), 1));
         if (given.isZero()) {
-            warn.accept("timeout = " + value + " would end every command at once, and is taken as "
-                    + USUAL_TIMEOUT.toMinutes() + " minutes; write it like \"12h\"");
+            warn.accept("timeout = " + value + " would kill every command immediately, so the hook uses "
+                    + USUAL_TIMEOUT.toMinutes() + " minutes; write a duration such as \"12h\"");
         }
         return given.isZero() ? USUAL_TIMEOUT : given;
     }

@@ -14,21 +14,21 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
-/// Runs a hook's command once, in its own process group, which is stopped at the timeout.
+/// Runs a hook's command once, in its own process group. The whole group is killed if the timeout expires.
 final class HookCommand {
     private static final int LINE_LENGTH_MAX = 200;
     private static final int LINES_MAX = 5;
     private static final long STOP_SECONDS = 8;
 
-    /// The end of the command's output, shown if it fails. The reason is in the first line of some programs and in the
-    /// last one of others.
+    /// The last lines of the command's output, which are shown if the command fails. Several lines are kept,
+    /// because some programs print the reason first and others print it last.
     private final Deque<String> lastLines = new ConcurrentLinkedDeque<>();
 
-    /// @param isDone whether the exit status was 0
-    /// @param text   result for messages; after a failure with the last lines of the output
+    /// @param isDone whether the command exited with status 0
+    /// @param text   the result as shown to the user; after a failure, it includes the last lines of the output
     record Ending(boolean isDone, String text) {}
 
-    /// @param changes empty if the individual changes are unknown
+    /// @param changes the changes that triggered this run; empty if the individual changes are unknown
     Ending run(Hook hook, Path folder, String index, List<JsonNode> changes, boolean isAll)
             throws IOException, InterruptedException {
         Path lines = Files.createTempFile("lockstep-" + hook.name(), ".json");
@@ -54,7 +54,8 @@ final class HookCommand {
         }
         Process process = builder.start();
         process.getOutputStream().close();
-        // Processes that the command leaves running may keep its output open.
+        // Read the output on a separate thread, because background processes of the command may keep the pipe
+        // open after the command has exited.
         Thread reader = Thread.ofVirtual().start(() -> pass(hook, process));
         Thread stop = new Thread(() -> stop(process));
         Runtime.getRuntime().addShutdownHook(stop);
@@ -68,7 +69,7 @@ final class HookCommand {
             release(stop);
         }
         if (!isEnded) {
-            return new Ending(false, "ended after " + hook.timeout().toSeconds() + " s");
+            return new Ending(false, "timed out after " + hook.timeout().toSeconds() + " s");
         }
         reader.join(Duration.ofMillis(200));
         Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
@@ -86,8 +87,8 @@ final class HookCommand {
                 .waitFor();
     }
 
-    /// Ends a running command together with this program. The service manager ends only the program, so that services
-    /// which earlier commands have started run on.
+    /// Stops a running command when this program shuts down. systemd signals only this program, not its children,
+    /// so that daemons that were started by earlier commands keep running.
     private static void stop(Process process) {
         try {
             signal("TERM", process);
@@ -95,7 +96,7 @@ final class HookCommand {
                 signal("KILL", process);
             }
         } catch (IOException | InterruptedException left) {
-            // Nothing else can be done here.
+            // The program is shutting down, so there is no other way to stop the command.
         }
     }
 
@@ -103,7 +104,7 @@ final class HookCommand {
         try {
             Runtime.getRuntime().removeShutdownHook(stop);
         } catch (IllegalStateException stopping) {
-            // It is running.
+            // The JVM is already shutting down, so the shutdown hook is running and cannot be removed.
         }
     }
 
@@ -121,7 +122,7 @@ final class HookCommand {
                 }
             }
         } catch (IOException ended) {
-            // The output has ended.
+            // A read error is treated as the end of the command's output.
         }
     }
 }

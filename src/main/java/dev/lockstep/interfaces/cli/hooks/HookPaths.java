@@ -9,16 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds mistakes in the `paths` of a hook that would keep it from running.
+/// Finds mistakes in a hook's `paths` setting that would prevent the hook from running.
 ///
-/// @param mounted directories whose paths are a mistake in a pattern, with the pattern that is meant
+/// @param mounted maps each replicated directory of this server to its path inside the folder; used to correct
+///     patterns that were written as absolute paths
 record HookPaths(Map<Path, String> mounted) {
-    /// @return one line for each mistake
+    /// Returns one warning for each mistake in the patterns.
     List<String> problems(List<String> patterns) {
         List<String> problems = new ArrayList<>();
         patterns.forEach(pattern -> problem(pattern).ifPresent(problems::add));
         if (!patterns.isEmpty() && patterns.stream().allMatch(pattern -> pattern.startsWith("!"))) {
-            problems.add("paths has only exceptions, so nothing matches; write \"*\" before them");
+            problems.add("paths contains only exceptions (patterns that start with !), so nothing matches; add"
+                    + " \"*\" as the first pattern");
         }
         return problems;
     }
@@ -28,10 +30,10 @@ record HookPaths(Map<Path, String> mounted) {
             return nothing(pattern, "it is empty or a comment; remove it");
         }
         if (List.of(pattern.split("/")).contains("..")) {
-            return nothing(pattern, "paths begin at the top of the folder, and cannot have ..");
+            return nothing(pattern, "paths are relative to the top of the folder, and cannot contain ..");
         }
         if (pattern.equals(IgnoreRules.FILE.toString()) || pattern.equals("/" + IgnoreRules.FILE)) {
-            return nothing(pattern, "no pattern matches that file; leave paths out");
+            return nothing(pattern, "patterns never match that file; omit the paths setting to watch all files");
         }
         if (pattern.startsWith("./")) {
             return Optional.of("the path " + pattern + " matches nothing; write \"" + pattern.substring(1) + "\"");
@@ -56,8 +58,9 @@ record HookPaths(Map<Path, String> mounted) {
                 .filter(mount -> (pattern + "/").startsWith(mount.getKey() + "/"))
                 .map(mount -> mount.getValue()
                         + pattern.substring(mount.getKey().toString().length()))
-                .map(right -> "paths begin at the top of the folder, so " + pattern + " matches nothing; "
-                        + (right.length() < 2 ? "leave paths out" : "write \"" + right + "\""))
+                .map(right -> "paths are relative to the top of the folder, so " + pattern + " matches nothing; "
+                        + (right.length() < 2 ? "omit the paths setting to watch all files" : "write \""
+                                + right + "\""))
                 .findFirst();
     }
 }

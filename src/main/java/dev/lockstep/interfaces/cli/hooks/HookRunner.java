@@ -17,26 +17,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Runs one hook until interrupted: at least once after every matching change. Has its own thread.
+/// Runs one hook at least once after every matching change, until the thread is interrupted. Each runner needs
+/// its own thread.
 ///
-/// It is a client of the API, and long-polls `Changes`, which reports a change once it is in this node's folder, or
-/// after 10 s. Changes are debounced (200 ms of quiet, at most 5 s) and share one run of [HookCommand]. The log index
-/// is saved in [HookState] only after a success, so a restart misses nothing; a failure is retried with backoff from
-/// 1 s to 5 minutes. Beyond 100,000 changes, or if the journal has lost them, the command gets no list. A hook that
-/// starts itself more than 10 times a minute pauses for 5 minutes.
+/// The runner is a client of the API and long-polls `Changes`, which reports a change once the change has been
+/// written to this node's folder, or after 10 s at the latest. Changes are debounced (200 ms of quiet, at most 5
+/// s), and each batch causes one run of [HookCommand].
+///
+/// The log index in [HookState] advances past a change only after a successful run, so no change is missed after
+/// a restart. A failed run is retried with a backoff from 1 s to 5 minutes. If there are more than 100,000
+/// changes, or if the journal no longer has them, the command does not get a list of changes. A hook that
+/// triggers itself more than 10 times a minute is paused for 5 minutes.
 public final class HookRunner {
     private static final long QUIET_MILLIS = 200;
 
     private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final int RETRY_SECONDS_MAX = 300;
     private static final int PLACING_SECONDS_MAX = 20;
-    /// Maximum number of runs a minute that the hook's own changes may cause.
+    /// The maximum number of runs per minute that may be triggered by the hook's own changes.
     private static final int OWN_RUNS_MAX = 10;
 
     private static final Duration PAUSE = Duration.ofMinutes(5);
-    /// Maximum number of changes passed to one run. With more, the command has to process everything.
+    /// The maximum number of changes that are passed to one run. If there are more, the command gets no list and
+    /// has to process all files.
     private static final int CHANGES_MAX = 100_000;
-    /// Maximum lag of the saved log index while no change matches.
+    /// While no change matches the hook, its progress is still saved each time the log index has advanced this
+    /// far.
     private static final long SAVE_EVERY_INDEXES = 1_000;
 
     private final Hook hook;
@@ -45,14 +51,15 @@ public final class HookRunner {
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<ChangeStream.Received> changes = new ArrayList<>();
-    /// Whether the next run gets no list: also at a start, if the last run failed or the hook asks for it.
+    /// Whether the next run has to process all files instead of a list of changes. This is also true after a
+    /// restart if the last run failed, and for the first run of a hook with `at-start`.
     private boolean isAll;
 
     private Instant lastEnded = Instant.EPOCH;
     private volatile HookState state = new HookState("0", null, null, null);
 
-    /// @param path      only changes below it count, in the API's form
-    /// @param stateFile null to save no state
+    /// @param path      the watched directory, encoded as in API URLs; only changes below it trigger the hook
+    /// @param stateFile the file in which the hook's progress is saved; null to save nothing
     public HookRunner(Hook hook, String path, @Nullable Path stateFile, ApiClient.Connection connection) {
         this.hook = hook;
         this.path = path;
@@ -68,8 +75,9 @@ public final class HookRunner {
         return state;
     }
 
-    /// @param since log index or time to start from without a saved state; null for now
-    /// @param begun called once it is certain that the hook runs for every later change
+    /// @param since the log index or time to start from if there is no saved state; null to start from the
+    ///     present
+    /// @param begun called as soon as the hook is guaranteed to run for every later change
     public void run(@Nullable String since, Runnable begun) throws IOException, InterruptedException {
         HookState before = stateFile == null ? null : HookState.read(stateFile);
         if (before == null) {
@@ -80,7 +88,8 @@ public final class HookRunner {
                 save(before);
             }
         } else {
-            // The saved state does not contain the changes of the failed run.
+            // If the last run failed, process all files, because the saved state does not list that run's
+            // changes.
             isAll = before.failed() != null;
         }
         state = before;
@@ -100,7 +109,7 @@ public final class HookRunner {
                 if (refused.statusCode() != HttpURLConnection.HTTP_GONE) {
                     throw refused;
                 }
-                // The individual changes are no longer available.
+                // The journal no longer has the individual changes, so the next run has to process all files.
                 isAll = true;
                 failures = 0;
                 changes.clear();
@@ -114,20 +123,22 @@ public final class HookRunner {
         return new ChangeStream(connection, path, hook.paths(), false, since);
     }
 
-    /// The current log index. The folder has all changes up to it, except for files that a program keeps open.
+    /// Returns the current log index, after waiting up to 20 s for the changes up to that index to be written to
+    /// the folder. Files that a program keeps open may still be outdated.
     private String now() throws IOException, InterruptedException {
         String index = Long.toString(connection
                 .patiently("/v1/changes")
                 .as(Responses.KnownRange.class)
                 .index());
-        // It does not matter whether the time runs out.
+        // The response is ignored, because the hook continues even if this wait times out.
         var _ = connection.patiently("/v1/placed/" + index + "?wait=" + PLACING_SECONDS_MAX);
         return index;
     }
 
-    /// Waits for the first change, then until a pause follows.
+    /// Collects a batch of changes: waits for the first change, and then until no more changes arrive for a
+    /// moment. Returns the log index that the batch reaches.
     ///
-    /// @param seconds time limit for the first change
+    /// @param seconds how long to wait for the first change
     private String gather(ChangeStream stream, int seconds) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         ChangeStream.Page page = stream.next(seconds);
@@ -169,7 +180,7 @@ public final class HookRunner {
         Instant begun = Instant.now();
         HookCommand.Ending result = result(Path.of(status.folder()), index);
         lastEnded = Instant.now();
-        // The other lines of its output are in the log already.
+        // Print only the first line of the result, because the command's output has already been logged.
         System.out.println(
                 hook.name() + ": " + result.text().lines().findFirst().orElse(""));
         HookState.Ran ran = new HookState.Ran(index, begun);
@@ -194,7 +205,7 @@ public final class HookRunner {
         }
     }
 
-    /// Slows down a hook whose own changes start it again, which would otherwise never end.
+    /// Rate-limits a hook that is triggered by its own changes, and would otherwise run in an endless loop.
     private void pauseIfOwn(String node) throws IOException, InterruptedException {
         HookState.Ran last = state.ran();
         boolean isOwn = last != null
@@ -210,7 +221,8 @@ public final class HookRunner {
         }
         ownRuns.add(Instant.now());
         if (ownRuns.size() > OWN_RUNS_MAX) {
-            String text = "paused for 5 minutes: it seems to change files that it waits for";
+            String text = "paused for 5 minutes: the hook seems to trigger itself by changing the files that"
+                    + " it watches";
             System.out.println(hook.name() + ": " + text);
             save(new HookState(state.index(), last, text, Instant.now()));
             Thread.sleep(PAUSE);
@@ -218,7 +230,7 @@ public final class HookRunner {
         }
     }
 
-    /// Whether the time is within the last run or the second after it.
+    /// Returns whether a change was made during the hook's last run, or within one second after that run.
     private boolean isWithin(@Nullable String time, Instant begun) {
         return time != null
                 && Instant.parse(time).isAfter(begun)

@@ -11,12 +11,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Progress of one hook. Durable: after a kill the hook continues from it.
+/// The progress of one hook. It is stored durably, so that the hook resumes from this state after a crash.
 ///
-/// @param index  the log index up to which all changes were handled
-/// @param ran    the log index and time of the last run; null if it never ran
-/// @param result of the last run, for people
-/// @param failed since when it fails, null if it does not
+/// @param index  the log index up to which all changes have been handled
+/// @param ran    the log index and time of the last run; null if the hook has never run
+/// @param result the human-readable result of the last run
+/// @param failed the time since which the hook has been failing; null if it is not failing
 record HookState(
         String index,
         @Nullable Ran ran,
@@ -28,8 +28,8 @@ record HookState(
         return new HookState(later, ran, result, failed);
     }
 
-    /// @return null if the hook is new
-    /// @throws IOException if the file is damaged: to begin anew could leave changes out
+    /// @return the saved state, or null if the hook is new
+    /// @throws IOException if the file is damaged; silently starting from scratch could skip changes
     static @Nullable HookState read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return null;
@@ -48,7 +48,8 @@ record HookState(
                             ? Instant.parse(stored.path("failed").asString())
                             : null);
         } catch (JacksonException | IllegalArgumentException | java.time.DateTimeException damaged) {
-            throw new IOException("damaged: " + file + "; remove it to let the hook begin anew", damaged);
+            throw new IOException("the hook's state file " + file + " is damaged; remove it to"
+                    + " reset the hook", damaged);
         }
     }
 

@@ -38,8 +38,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Command(
         name = "hooks",
-        description = "Show the commands that this server runs after changes, and their last results. They are set in"
-                + " /etc/lockstep/hooks.toml; the service lockstep-hooks runs them.")
+        description = "Show the commands (hooks) that this server runs after files change, and their last"
+                + " results. Hooks are defined in /etc/lockstep/hooks.toml, and the lockstep-hooks service runs them.")
 public final class HooksCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT);
     private static final String ROW = "%-20s %-10s %-15s %s%n";
@@ -53,10 +53,12 @@ public final class HooksCommand implements Callable<Integer> {
     @Parameters(paramLabel = "run", arity = "0..1", description = "Run the hooks until this command is stopped.")
     private @Nullable String action;
 
-    @Option(names = "--file", description = "File with the hooks (default: /etc/lockstep/hooks.toml).")
+    @Option(names = "--file", description = "File that defines the hooks (default: /etc/lockstep/hooks.toml).")
     private Path file = Hook.FILE;
 
-    @Option(names = "--state", description = "Directory for the hooks' progress (default: /var/lib/lockstep-hooks).")
+    @Option(
+            names = "--state",
+            description = "Directory in which the hooks' progress is saved (default: /var/lib/lockstep-hooks).")
     private Path state = Path.of("/var/lib/lockstep-hooks");
 
     @Option(names = "--json", description = "Print one JSON object for each hook.")
@@ -65,8 +67,8 @@ public final class HooksCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (action != null && !action.equals("run")) {
-            System.err.println(
-                    "lockstep: not understood: " + action + "; write `lockstep hooks` or `lockstep hooks run`");
+            System.err.println("lockstep: unknown argument: " + action
+                    + "; use `lockstep hooks` or `lockstep hooks run`");
             return ExitCode.WRONG_USAGE;
         }
         try {
@@ -82,26 +84,27 @@ public final class HooksCommand implements Callable<Integer> {
         }
     }
 
-    /// The folders and places of this server, each with its path in the folder.
+    /// Maps each folder of this server, and each directory added with `lockstep place`, to its path inside the
+    /// folder.
     private Map<Path, String> mounted() {
         Map<Path, String> mounted = new LinkedHashMap<>();
         Folders.all(api.first()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
         for (Places.Mount place : Places.ofMachine().all()) {
             mounted.put(place.directory(), "/" + place.point().getFileName());
         }
-        // Such a place has the same path in the folder.
+        // If a directory's absolute path equals its path inside the folder, a pattern with that path is correct.
         mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
         return mounted;
     }
 
-    /// Groups the hooks by the node of their folder. One whose folder this server lacks is left out with a warning, so
-    /// that removing a folder does not end the hooks of the others.
+    /// Groups the hooks by the node that serves their folder. A hook whose folder is not on this server is
+    /// skipped with a warning, so that removing one folder does not stop the hooks of other folders.
     private Map<ApiClient.Connection, List<Hook>> byNode(List<Hook> hooks) throws IOException {
         Map<Path, ApiClient.Connection> nodes = new HashMap<>();
         Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
         if (!api.isFirstMissed()) {
             nodes.put(api.configuration(), api.connection());
-            // It gets reports also without hooks, so that it forgets those that failed before.
+            // The default node gets reports even if it has no hooks, so that it clears failures reported earlier.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {
@@ -112,8 +115,8 @@ public final class HooksCommand implements Callable<Integer> {
                 System.err.println("lockstep: warning: " + file + ", [" + hook.name() + "] does not run: "
                         + (hook.folder() == null
                                 ? "the first folder was removed"
-                                : hook.folder() + " is no folder of this server")
-                        + "; name one of `lockstep folders`: folder = \"DIR\"");
+                                : hook.folder() + " is not a folder of this server")
+                        + "; set folder = \"DIR\" to a folder that `lockstep folders` lists");
                 continue;
             }
             ApiClient.Connection node =
@@ -152,7 +155,8 @@ public final class HooksCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Notifies the service manager once no later change can be missed.
+    /// Runs the hooks until an error occurs. Reports readiness to systemd as soon as no later change can be
+    /// missed.
     private int run(Map<ApiClient.Connection, List<Hook>> byNode)
             throws IOException, InvalidConfiguration, InterruptedException {
         if (Folders.containing(file, api.first()).isPresent()) {
@@ -162,7 +166,7 @@ public final class HooksCommand implements Callable<Integer> {
         Files.createDirectories(state);
         ServiceNotifier manager = ServiceNotifier.fromEnvironment();
         if (hooks.stream().allMatch(hook -> Files.exists(state.resolve(hook.name())))) {
-            // All of them continue from their saved log index, so the service need not wait for the node.
+            // Every hook resumes from its saved log index, so the service is ready without waiting for the node.
             manager.send("READY=1");
         }
         AtomicInteger waiting = new AtomicInteger(hooks.size());
@@ -184,7 +188,7 @@ public final class HooksCommand implements Callable<Integer> {
                 TimeUnit.SECONDS.sleep(REPORT_SECONDS);
             }
         }));
-        System.out.println(hooks.size() + " hooks from " + file);
+        System.out.println("loaded " + hooks.size() + " hooks from " + file);
         Exception failure = failures.take();
         System.err.println("lockstep: " + failure.getMessage());
         return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_SOMEBODY : ExitCode.FAILED;
@@ -195,7 +199,8 @@ public final class HooksCommand implements Callable<Integer> {
         void run() throws IOException, InvalidConfiguration, InterruptedException;
     }
 
-    /// Each folder has its own threads, so that a node that is down or busy delays only its own hooks.
+    /// Runs `work` on a new thread, and adds any failure to `failures`. Each folder has its own threads, so a
+    /// node that is down or busy delays only its own hooks.
     private static void inBackground(String name, Queue<Exception> failures, Endless work) {
         Thread.ofVirtual().name(name).start(() -> {
             try {
@@ -210,7 +215,8 @@ public final class HooksCommand implements Callable<Integer> {
         });
     }
 
-    /// Refuses a file in the folder: users who can write to the folder must not be able to run commands by it.
+    /// Refuses a hooks file that is inside the replicated folder. Otherwise, anyone who can write to the folder
+    /// could run commands on this server.
     private void requireNotReplicated(ApiClient.Connection node)
             throws IOException, InvalidConfiguration, InterruptedException {
         Path folder = Path.of(node.patiently("/v1/status").as(NodeStatus.class).folder());
@@ -220,7 +226,8 @@ public final class HooksCommand implements Callable<Integer> {
     }
 
     private InvalidConfiguration replicated() {
-        return new InvalidConfiguration(file + " is in the folder, and so on every server: move it elsewhere");
+        return new InvalidConfiguration(file + " is in the folder, so any server could change it: move the hooks"
+                + " file out of the replicated folder");
     }
 
     /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.
@@ -232,7 +239,7 @@ public final class HooksCommand implements Callable<Integer> {
         try {
             node.open().post("/v1/hooks", new RequestBodies.HookReport(failing), REPORT_MAX);
         } catch (IOException silent) {
-            // Ignored: the next report follows soon.
+            // A failed report is ignored, because the next report follows within 10 seconds.
         }
     }
 }

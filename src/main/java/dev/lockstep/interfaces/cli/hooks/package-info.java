@@ -1,5 +1,5 @@
-/// The hook service. In: the changes that a node reports. Out: runs of the administrator's commands, at least one
-/// after each change.
+/// The hook service. It receives the changes that a node reports, and runs the administrator's commands at least
+/// once after each matching change.
 ///
 /// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `ignore`, `node.status` and `state`.
 @NullMarked

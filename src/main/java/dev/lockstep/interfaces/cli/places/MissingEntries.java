@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Finds the cluster's entries below a directory that this server lacks. The node would propose their deletion once it
-/// has accepted another disk there.
+/// Finds the entries below a directory that the cluster has but this server lacks. The node would propose to
+/// delete these entries once it has accepted a different disk at that directory.
 ///
-/// @param waiting     paths that the node has yet to place: it fetches these, and does not delete them. Its status
-///     lists at most 100, so further ones count as missing
-/// @param placedIndex every commit up to this log index has been placed
+/// @param waiting     the paths that the node has not written to the folder yet. The node will fetch these paths
+///     rather than delete them. Its status lists at most 100 of them, so any others are counted as missing
+/// @param placedIndex the log index up to which every commit has been written to the folder
 record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     private static final int PAGE = 1_000;
 
@@ -29,9 +29,9 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         waiting = Set.copyOf(waiting);
     }
 
-    /// @param directory in the folder, as the API writes paths
-    /// @param copies    directories of this server that together will be its content
-    /// @return paths of files, symlinks and empty directories
+    /// @param directory a path inside the folder, in the API's notation
+    /// @param copies    the local directories whose combined content will become the content of `directory`
+    /// @return the paths of the missing files, symlinks and empty directories
     List<String> below(String directory, List<Path> copies) throws IOException {
         List<String> missing = new ArrayList<>();
         List<Listing.ListedEntry> entries = list(directory);
@@ -52,14 +52,16 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         return missing;
     }
 
-    /// The node lists a new directory, but not the entries that wait for it.
+    /// Returns whether the node has yet to write the entry to the folder. For a new directory, `waiting` contains
+    /// only the directory itself, so newer entries below it also count as waiting.
     private boolean isWaiting(String path, Listing.ListedEntry entry) {
         return waiting.contains(path)
                 || (Revision.parse(entry.revision()).logIndex() > placedIndex
                         && waiting.stream().anyMatch(above -> path.startsWith(above + "/")));
     }
 
-    /// A URI is the only way to a path whose name is not UTF-8.
+    /// Resolves `name` in `directory` through a URI, which is the only way to build a `Path` whose name is not
+    /// valid UTF-8.
     private static Path child(Path directory, String name) {
         String above = directory.toUri().toString();
         return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));

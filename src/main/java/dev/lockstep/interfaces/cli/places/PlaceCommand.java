@@ -32,45 +32,56 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Mounts a directory into the folder, or unmounts it. The node takes the new mount for another disk and leaves it
-/// alone, until this command has copied the files and says so.
+/// Bind-mounts a directory into the folder, or unmounts it. The node treats the new mount as an unknown disk and
+/// does not touch it until this command has copied the files and told the node to accept the mount.
 @Command(
         name = "place",
-        description =
-                "Make a directory elsewhere on this server a part of the folder, where it is, also after reboots."
-                        + " Type the same on the other servers, and again to mend a place that has come loose. Without DIRECTORY: list the places, and those that only other servers have.")
+        description = "Replicate a directory that is outside the folder, without moving it. The directory is"
+                + " bind-mounted into the folder, also after a reboot. Run the same command on the other"
+                + " servers. Run it again if the directory is no longer replicated. Without DIRECTORY, list the"
+                + " added directories, including those that only other servers have added.")
 public final class PlaceCommand implements Callable<Integer> {
     private static final int NAMED_MAX = 3;
 
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", arity = "0..1", description = "Such as /etc/nginx/sites.")
+    @Parameters(
+            paramLabel = "DIRECTORY",
+            arity = "0..1",
+            description = "The directory to add, such as /etc/nginx/sites.")
     private @Nullable Path directory;
 
-    @Option(names = "--as", paramLabel = "NAME", description = "Its name in the folder (default: its own).")
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "Name under which the directory appears in the folder (default: the directory's own name).")
     private @Nullable String name;
 
     @Option(
             names = "--theirs",
-            description = "The cluster's files win: those that differ or are only here are moved aside.")
+            description = "Prefer the cluster's files. Local files that differ, or that exist only on this"
+                    + " server, are moved to DIRECTORY.before-lockstep.")
     private boolean isTheirs;
 
-    @Option(names = "--ours", description = "This directory's files win: those that differ become the newest version.")
+    @Option(
+            names = "--ours",
+            description = "Prefer this directory's files. Local files that differ from the cluster's files"
+                    + " become the newest version.")
     private boolean isOurs;
 
-    @Option(names = "--open", description = "Go on although more users can read some of the files afterwards.")
+    @Option(names = "--open", description = "Continue even if more users will be able to read some of the files.")
     private boolean isOpen;
 
     @Option(
             names = "--remove",
-            description =
-                    "End this on this server, also while no node runs. The directory and the folder both keep the files.")
+            description = "Stop replicating the directory on this server. Both the directory and the folder keep"
+                    + " the files. This also works while the node is stopped.")
     private boolean isRemoved;
 
     @Option(
             names = "--yes",
-            description = "Do not ask before deleting the cluster's files that this server has no copy of.")
+            description = "Do not ask before deleting files from the cluster that are missing on this server.")
     private boolean isAgreed;
 
     private final Places places = Places.ofMachine();
@@ -86,12 +97,12 @@ public final class PlaceCommand implements Callable<Integer> {
         if (given == null || (isOurs && isTheirs)) {
             LogFormat.tell(
                     given == null
-                            ? "name the directory; `lockstep place` lists them"
-                            : "only one side can win: choose --ours or --theirs");
+                            ? "--remove needs a directory; `lockstep place` lists the added directories"
+                            : "--ours and --theirs cannot be combined: choose one");
             return ExitCode.WRONG_USAGE;
         }
         if (!InstalledService.isRoot()) {
-            LogFormat.tell("only root can mount: sudo lockstep place " + given);
+            LogFormat.tell("only root can mount directories; run: sudo lockstep place " + given);
             return ExitCode.FAILED;
         }
         Path real = Folders.real(given);
@@ -108,13 +119,14 @@ public final class PlaceCommand implements Callable<Integer> {
         });
     }
 
-    /// On standard error, so that scripts read this server's places alone. Those are listed without a node, too.
+    /// Prints the directories that only other servers have added. They go to standard error, so that scripts that
+    /// read standard output see only this server's directories. An unreachable node is not an error.
     private void tellOffers() throws InterruptedException {
         for (ApiOptions folder : api.ofAllFolders()) {
             try {
                 PlaceOffers.of(folder.connect()).tell();
             } catch (IOException | IllegalArgumentException unknown) {
-                LogFormat.tell("the places of other servers are not known: " + unknown.getMessage());
+                LogFormat.tell("could not list the directories that other servers have added: " + unknown.getMessage());
             }
         }
     }
@@ -123,7 +135,8 @@ public final class PlaceCommand implements Callable<Integer> {
         if (real.startsWith(folder)
                 || folder.startsWith(real)
                 || Folders.containing(real.resolveSibling(""), api.first()).isPresent()) {
-            throw new IOException(real + " is in a folder already, or contains " + folder + ": name another directory");
+            throw new IOException(real + " is already inside a replicated folder, or contains " + folder
+                    + ": choose another directory");
         }
         requireNothingPrivate(real);
         Optional<Places.Mount> known = known(real);
@@ -132,28 +145,30 @@ public final class PlaceCommand implements Callable<Integer> {
                 : folder.resolve(Objects.requireNonNullElse(name, String.valueOf(real.getFileName())))
                         .normalize();
         if (!folder.equals(point.getParent()) || point.endsWith(FolderMarker.NAME)) {
-            throw new IOException("--as takes one name in " + folder + ", such as nginx");
+            throw new IOException("--as must be a single name directly inside " + folder + ", such as nginx");
         }
         Places.Mount wanted = new Places.Mount(real, point);
         for (Places.Mount other : places.all()) {
             if (!other.equals(wanted)
                     && (other.point().equals(point) || other.directory().startsWith(real))) {
-                throw new IOException(other.directory() + " is " + other.point()
-                        + " already: choose another directory, or another name with --as");
+                throw new IOException(other.directory() + " is already replicated as " + other.point()
+                        + ": choose another directory, or another name with --as");
             }
         }
         for (Path one : List.of(real, point)) {
             if (Files.exists(one, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException(one + " is no directory: choose another one, or another name with --as");
+                throw new IOException(one + " is not a directory: choose another directory, or another name with --as");
             }
         }
         if (!Files.exists(real) && !Files.exists(point)) {
-            throw new IOException(real + " does not exist: correct the path, or make it: mkdir -p " + real);
+            throw new IOException(real + " does not exist: correct the path, or create the directory:"
+                    + " mkdir -p " + real);
         }
         return wanted;
     }
 
-    /// Keys and settings are each server's own, and hooks run as root.
+    /// Refuses a directory that overlaps Lockstep's configuration, state or hooks file. Keys and settings must
+    /// not be shared between servers, and hooks run as root.
     private void requireNothingPrivate(Path real) throws IOException {
         List<Path> own = new ArrayList<>(List.of(Hook.FILE, api.configuration()));
         for (ConfigFile file : Folders.all(Candidate.usualConfiguration())) {
@@ -162,7 +177,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         for (Path one : own.stream().map(Folders::real).toList()) {
             if (one.startsWith(real) || real.startsWith(one)) {
-                throw new IOException(one + " has to stay on this server: name a directory beside it");
+                throw new IOException(one + " is private to this server and must not be replicated: choose a"
+                        + " directory that does not overlap it");
             }
         }
     }
@@ -176,10 +192,12 @@ public final class PlaceCommand implements Callable<Integer> {
         boolean wasMounted = isSame(real, mount.point());
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
-            // The node has kept the former directory up to date, wherever that is now.
+            // If the directory was renamed or replaced, the old directory is still mounted, and the node has kept
+            // the old directory up to date.
             boolean hasFormer = !wasMounted && known(real).isPresent() && isCovered(mount, hidden);
             Path theirs = hasFormer ? mount.point() : hidden;
-            // After an interruption some of them may be deleted already, and must not count as only here.
+            // Ignore --theirs when resuming an interrupted run. Some of the cluster's files may already have been
+            // moved into the directory, and they must not be mistaken for files that exist only on this server.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
             if (!wasMounted) {
@@ -200,7 +218,7 @@ public final class PlaceCommand implements Callable<Integer> {
         node.accept(mount);
         System.out.println(real + " is replicated as " + mount.point());
         if (Files.exists(aside(real))) {
-            System.out.println("The files that have lost are in " + aside(real));
+            System.out.println("The displaced files were moved to " + aside(real));
         }
     }
 
@@ -208,7 +226,7 @@ public final class PlaceCommand implements Callable<Integer> {
         return real.resolveSibling(real.getFileName() + ".before-lockstep");
     }
 
-    /// The folder's own directory at the mount point.
+    /// Returns the path of the folder's underlying directory that is hidden by the mount.
     private static Path hidden(Places.Mount mount, SecondMount bare) {
         return bare.path().resolve(mount.folder().relativize(mount.point()));
     }
@@ -221,15 +239,16 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other);
     }
 
-    /// Earlier builds mounted one directory over the other.
+    /// Unmounts everything at the mount point. This takes a loop, because earlier versions stacked mounts.
     private static void uncover(Places.Mount mount, Path hidden) throws IOException, InterruptedException {
         while (isCovered(mount, hidden)) {
             InstalledService.run("umount", "--lazy", mount.point().toString());
         }
     }
 
-    /// Unmounts the former directory of a place, and copies its files to the new one. In this order, because the node
-    /// places files in it for as long as it is mounted.
+    /// Unmounts the old directory that is still at the mount point, and then copies its files to the new
+    /// directory. The unmount comes first, because the node keeps writing to the old directory while it is
+    /// mounted.
     private static void takeFormer(
             Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskRights rights)
             throws IOException, InterruptedException {
@@ -247,7 +266,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
     }
 
-    /// A deleted directory stays mounted, but cannot be mounted a second time.
+    /// Returns whether the mounted directory was deleted. A deleted directory remains mounted, but cannot be
+    /// bind-mounted again.
     private static boolean isDeleted(Path point) throws IOException {
         return Files.getAttribute(point, "unix:nlink").equals(0);
     }
@@ -256,7 +276,8 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(directory) && !isEmpty(directory);
     }
 
-    /// Refuses before it changes anything. Then makes the directory that one side lacks like the other one.
+    /// Checks that the merge is allowed, before anything is changed. If the directory is missing on one side, it
+    /// is then created with the owner and permissions that it has on the other side.
     private void prepare(TreeMerge merge) throws IOException {
         boolean hasOurs = Files.exists(merge.ours());
         boolean hasTheirs = Files.exists(merge.theirs());
@@ -268,7 +289,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         Files.createDirectories(merge.ours());
         if (!hasTheirs) {
-            // The other servers get its mode and owner at once.
+            // Copy the directory with its attributes, so that other servers get the right mode and owner
+            // immediately.
             Files.copy(merge.ours(), merge.theirs(), StandardCopyOption.COPY_ATTRIBUTES);
             merge.takeAttributes(merge.ours(), merge.theirs());
         } else if (!hasOurs || (!isOurs && isEmpty(merge.theirs()))) {
@@ -279,9 +301,9 @@ public final class PlaceCommand implements Callable<Integer> {
     private void requireDecided(TreeMerge merge) throws IOException {
         List<Path> different = isOurs || isTheirs ? List.of() : merge.different();
         if (!different.isEmpty()) {
-            throw new IOException(merge.ours() + " differs from " + merge.theirs() + " in " + different.size()
-                    + " of its files, such as " + some(different)
-                    + ": add --theirs if the cluster's are to win, or --ours");
+            throw new IOException(merge.ours() + " differs from " + merge.theirs() + " in "
+                    + different.size() + " of its files, such as " + some(different)
+                    + ": add --theirs to keep the cluster's files, or --ours to keep the local files");
         }
     }
 
@@ -292,7 +314,8 @@ public final class PlaceCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /// The files get a second path, with other directories above them, and the permissions of the side that wins.
+    /// Refuses a merge that would let more users read the files. That can happen in two ways: the files get a
+    /// second path with different parent directories, and they get the permissions of the winning side.
     private void requireNothingOpened(TreeMerge merge, boolean hasOurs, boolean hasTheirs) throws IOException {
         Path winner = hasOurs && (isOurs || !hasTheirs) ? merge.ours() : merge.theirs();
         if (hasOurs) {
@@ -305,19 +328,24 @@ public final class PlaceCommand implements Callable<Integer> {
                 ? merge.opened(isOurs ? Precedence.OURS : isTheirs ? Precedence.THEIRS : Precedence.LOG)
                 : List.of();
         if (!opened.isEmpty()) {
-            Path closed = isOurs ? merge.theirs() : merge.ours();
-            throw new IOException("the permissions of " + winner + " would open files that are closed in "
-                    + some(opened.stream().map(closed::resolve).toList())
+            Path restricted = isOurs ? merge.theirs() : merge.ours();
+            throw new IOException("the permissions of " + winner
+                    + " would let more users read the private files in "
+                    + some(opened.stream().map(restricted::resolve).toList())
                     + ": give both sides the same permissions, or add --open");
         }
     }
 
-    /// @param winner the directory whose permissions both paths get
+    /// Refuses the merge if a parent directory of `from` blocks users who could read the files through `to`.
+    ///
+    /// @param winner the directory whose permissions both paths will have
     private static void requireNoBarrier(Path from, Path to, Path winner, DiskRights rights) throws IOException {
         for (Path above = from.getParent(); above != null && !to.startsWith(above); above = above.getParent()) {
             if (rights.isBarrier(above, winner)) {
-                throw new IOException(above + " keeps users out of " + from + " who could read it as " + to + ": close "
-                        + winner + " itself in the same way, such as by chmod 700, or add --open");
+                throw new IOException(above + " keeps users out of " + from
+                        + ", but they could read the same files through " + to
+                        + ": restrict the permissions of " + winner
+                        + " itself (for example with chmod 700), or add --open");
             }
         }
     }
@@ -339,7 +367,8 @@ public final class PlaceCommand implements Callable<Integer> {
 
     private void remove(Path real, DiskRights rights) throws IOException, InterruptedException {
         Places.Mount mount =
-                known(real).orElseThrow(() -> new IOException(real + " is no place; `lockstep place` lists them"));
+                known(real).orElseThrow(() -> new IOException(real + " was not added with `lockstep place`; run"
+                        + " `lockstep place` to list the added directories"));
         if (Files.notExists(mount.folder())) {
             places.remove(mount);
             System.out.println(real + " is no longer replicated");
@@ -348,7 +377,7 @@ public final class PlaceCommand implements Callable<Integer> {
         PlaceNode node = nodeOf(mount);
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
-            // If the place is loose, the mounted directory has the cluster's files, and the new one does not.
+            // If the directory was replaced, the cluster's files are in the old directory that is still mounted.
             Path files = isCovered(mount, hidden) ? mount.point() : real;
             if (node != null) {
                 node.requireComplete(mount, List.of(files, hidden));
@@ -357,7 +386,8 @@ public final class PlaceCommand implements Callable<Integer> {
                 try (SecondMount kept = SecondMount.of(files)) {
                     uncover(mount, hidden);
                     Files.createDirectories(mount.point());
-                    // The first path also shows the disks that are mounted below it.
+                    // Prefer the original path, because disks that are mounted below the directory are only
+                    // visible there.
                     Path from = isSame(kept.path(), real) ? real : kept.path();
                     new TreeMerge(from, mount.point(), aside(real), rights).run(Precedence.LOG);
                 }
@@ -370,14 +400,16 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         places.remove(mount);
         System.out.println(real + " is no longer replicated; " + mount.point() + " has a copy"
-                + (node == null ? "" : ", which is"));
+                + (node == null ? "" : ", which is still replicated"));
         if (node == null) {
-            LogFormat.tell("no node of " + mount.folder() + " answers; if it runs again, it leaves " + mount.point()
-                    + " alone until `lockstep resume --deletions`, which deletes the files that the copy lacks");
+            LogFormat.tell("the node of " + mount.folder()
+                    + " does not respond; after its next start, it will not replicate "
+                    + mount.point() + " until you run `lockstep resume --deletions`, which deletes the cluster's"
+                    + " files that are missing from this copy");
         }
     }
 
-    /// @return null if the node of the place's folder does not run, or is not configured any more
+    /// @return the node of the folder that contains the mount; null if that node is not running or not configured
     private @Nullable PlaceNode nodeOf(Places.Mount mount) throws IOException, InterruptedException {
         PlaceNode node;
         try {

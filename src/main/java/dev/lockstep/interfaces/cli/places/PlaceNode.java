@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The running node, as `lockstep place` uses it. Nothing that it accepts deletes an entry in the cluster without the
-/// user's consent. One thread.
+/// The operations that `lockstep place` performs on the running node. If accepting a mount would delete entries
+/// from the cluster, the user has to consent first. Not thread-safe.
 final class PlaceNode {
     private static final Duration SYNC_MAX = Duration.ofMinutes(10);
-    /// Files that could not be placed while the directory was away are tried again within this time.
+    /// The longest time until the node retries files that it could not write while the directory was not mounted.
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
@@ -45,14 +45,15 @@ final class PlaceNode {
         return Path.of(client.status().folder()).toRealPath();
     }
 
-    /// Returns when the node has compared its folder, and has placed all that it can.
+    /// Waits until the node has scanned its folder and has written all the files that it can.
     SyncReport settle() throws IOException {
         RequestBodies.Sync scan = new RequestBodies.Sync(false, false, true, SYNC_MAX.toMillis());
         return client.post("/v1/sync", scan, SYNC_MAX).as(SyncReport.class);
     }
 
-    /// Names the cluster's entries of a place that none of the copies has, and asks whether they may be deleted. While
-    /// the node's own disk is mounted there it halts nothing, and a missing entry is a change on its way.
+    /// Lists the cluster's entries below the mount point that none of the `copies` contains, and asks the user
+    /// whether they may be deleted. Nothing is asked unless the node has halted deletions: as long as the disk
+    /// that the node knows is mounted, a missing entry is just a pending change.
     ///
     /// @throws IOException if the user does not agree
     void requireComplete(Places.Mount place, List<Path> copies) throws IOException {
@@ -70,28 +71,30 @@ final class PlaceNode {
         if (missing.isEmpty()) {
             return;
         }
-        LogFormat.tell(
-                "this server has no copy of " + missing.size() + " of the cluster's entries. Unless they are new,"
-                        + " this command deletes them on all servers; files stay in the history:");
+        LogFormat.tell("this server has no copy of " + missing.size() + " of the cluster's entries. This command"
+                + " will delete them on all servers, unless they were only just created. Deleted files remain in"
+                + " the history. The missing entries are:");
         missing.stream().limit(NAMED_MAX).forEach(path -> System.err.println("  " + path));
         if (missing.size() > NAMED_MAX) {
             System.err.println("  and " + (missing.size() - NAMED_MAX) + " more");
         }
         if (!isAgreed && !Consent.ask("Delete them?")) {
-            throw new IOException("nothing was deleted; to keep them, copy them into " + place.directory()
-                    + " with their owners, from the former directory or another server, and repeat this command");
+            throw new IOException("nothing was deleted; to keep the missing files, copy them into "
+                    + place.directory() + " from the old directory or from another server, preserving their"
+                    + " owners, and then repeat this command");
         }
         givenUp.addAll(missing);
     }
 
-    /// Lets the node use the directory that is at the place's mount point now.
+    /// Tells the node to accept and replicate the directory that is currently mounted at the mount point.
     void accept(Places.Mount place) throws IOException, InterruptedException {
-        // The node has to find the other disk before it can accept it, which this also waits for.
+        // This call also waits for a scan, in which the node detects the new mount. It cannot accept the mount
+        // earlier.
         requireComplete(place, List.of(place.point()));
         client.post("/v1/disks/" + PathArgument.encode(name(place)), new RequestBodies.Empty(), SYNC_MAX)
                 .as(Responses.Done.class);
         Polling.every(ASK_AGAIN).atMost(BACKOFF_MAX).until(() -> client.status().toPlace() == 0);
-        settle().unsettled().forEach(line -> LogFormat.tell("not settled: " + line));
+        settle().unsettled().forEach(line -> LogFormat.tell("not in sync yet: " + line));
     }
 
     private static String name(Places.Mount place) {

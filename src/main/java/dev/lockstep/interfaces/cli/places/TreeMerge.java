@@ -16,19 +16,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Brings the cluster's files of a directory together with those that this machine has in another one. Deletes nothing.
+/// Merges the cluster's copy of a directory into a local directory. No file is deleted.
 ///
-/// @param theirs the cluster's files
-/// @param ours   gets them
-/// @param aside  takes the files that lose
+/// @param theirs the directory with the cluster's files
+/// @param ours   the local directory, which receives the cluster's files
+/// @param aside  the directory to which displaced files are moved
 record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
-    /// A closed directory, in which a copy gets its permissions before anybody can open it.
+    /// The name of a private staging directory. A copied file gets its final permissions there, before any other
+    /// user can open it.
     private static final String PART = ".lockstep-part";
 
-    private static final FileAttribute<?> CLOSED =
+    private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    /// The names that both have with different contents, relative to the two directories.
+    /// Returns the relative paths that exist in both directories with different contents.
     List<Path> different() throws IOException {
         List<Path> different = new ArrayList<>();
         compare(Path.of(""), different);
@@ -45,7 +46,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
         }
     }
 
-    /// The names at which a side that loses has closed files, and the other one's permissions would open them.
+    /// Returns the relative paths at which the merge would make private files readable by more users, because the
+    /// permissions of the winning side are less strict.
     List<Path> opened(Precedence precedence) throws IOException {
         List<Path> opened = new ArrayList<>();
         if (precedence != Precedence.THEIRS) {
@@ -54,9 +56,11 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
         return opened;
     }
 
-    /// Equal files that are open in the cluster hide nothing here.
+    /// Adds the paths below `directory` that would become readable by more users to `opened`. A local file is not
+    /// added if the cluster has an identical file with wider permissions, because its content is readable
+    /// already.
     ///
-    /// @return whether only `ours` has some of the entries below the directory
+    /// @return whether the directory contains entries that exist only in `ours`
     private boolean findOpened(Path directory, boolean isOurs, List<Path> opened) throws IOException {
         boolean hasOwn = false;
         for (Path name : list(ours, directory)) {
@@ -79,9 +83,10 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
         return hasOwn;
     }
 
-    /// Can be repeated after an interruption.
+    /// Performs the merge. It is safe to run the merge again after an interruption.
     ///
-    /// @param precedence with [Precedence#THEIRS], files that only `ours` has are moved aside as well
+    /// @param precedence which side wins; with [Precedence#THEIRS], files that exist only in `ours` are also
+    ///     moved aside
     void run(Precedence precedence) throws IOException, InterruptedException {
         merge(Path.of(""), precedence, precedence != Precedence.OURS);
     }
@@ -94,7 +99,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
             }
         }
         if (takesAttributes) {
-            // First, because the directory may be all that closes the files that come.
+            // Set the directory's permissions first, because they may be the only protection of the incoming
+            // files.
             takeAttributes(theirs.resolve(directory), ours.resolve(directory));
         }
         for (Path name : list(theirs, directory)) {
@@ -107,7 +113,7 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
             } else if (precedence != Precedence.OURS || !exists(to)) {
                 copy(name, precedence);
             } else if (!isSame(from, to)) {
-                // It may be the only copy.
+                // Keep the cluster's losing file, because this may be its only copy.
                 moveAside(theirs, name);
             }
         }
@@ -118,9 +124,9 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
         Path from = theirs.resolve(name);
         Path to = ours.resolve(name);
         removePart(to.resolveSibling(PART));
-        Path part = Files.createDirectory(to.resolveSibling(PART), CLOSED).resolve(PART);
+        Path part = Files.createDirectory(to.resolveSibling(PART), OWNER_ONLY).resolve(PART);
         Files.copy(from, part, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
-        // The copy may have inherited a default list.
+        // Set the permissions explicitly, because the copy may have inherited a default ACL from its directory.
         takeAttributes(from, part);
         if (exists(to)) {
             moveAside(ours, name);
@@ -141,10 +147,10 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
     private void moveAside(Path top, Path name) throws IOException, InterruptedException {
         Path kept = aside.resolve(name);
         if (!exists(aside)) {
-            Files.createDirectory(aside, CLOSED);
+            Files.createDirectory(aside, OWNER_ONLY);
         }
         Files.createDirectories(Objects.requireNonNull(kept.getParent()));
-        // The JDK moves no directory to another disk.
+        // Use `mv`, because the JDK cannot move a non-empty directory to another file system.
         InstalledService.run(
                 "mv",
                 "--backup=numbered",
@@ -154,11 +160,12 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
                 kept.toString());
     }
 
-    /// Gives an entry the owner and permissions of another one.
+    /// Copies the owner, the permissions and the modification time of `from` to `to`.
     void takeAttributes(Path from, Path to) throws IOException {
         take(from, to, "unix:uid", "unix:gid");
         if (!Files.isSymbolicLink(from)) {
-            // With a list, the group's bits of the mode are its mask; without it they would open the file.
+            // In a file with an ACL, the group bits of the mode are the ACL's mask. If the ACL could not be
+            // copied, those bits would grant access to the whole group, so the mode is not copied either.
             boolean hasSameLists = rights.copy(from, to);
             take(from, to, "lastModifiedTime");
             if (hasSameLists) {
@@ -174,7 +181,7 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
         }
     }
 
-    /// Without the directory in which a node stages files, and without sockets, FIFOs and devices.
+    /// Lists a directory, with paths relative to `top`. Skips staging directories, sockets, FIFOs and devices.
     private static List<Path> list(Path top, Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(top.resolve(directory))) {
             return entries.filter(path -> isDirectory(path) || Files.isSymbolicLink(path) || Files.isRegularFile(path))

@@ -1,5 +1,6 @@
-/// `lockstep place`, which replicates a directory outside the folder by a bind mount. In: the directory. Out: its
-/// files merged with those of the cluster, the mount, and a line in fstab.
+/// Implements `lockstep place`, which uses a bind mount to replicate a directory that is outside the folder.
+/// Given a directory, the command merges its files with the cluster's files, mounts it into the folder, and adds
+/// a line to fstab.
 ///
 /// May use `api.json`, `cli.client`, `cli.config`, `cli.health`, `cli.hooks`, `cli.text`, `members`,
 /// `node.checks`, `node.status`, `query`, `state` and `verify`.

@@ -36,7 +36,7 @@ public final class ConfigCommand {
                     NodeOptions further = NodeOptions.further(file);
                     further.configured(null).check(Machine.real());
                     HttpsConfig _ = further.https();
-                    System.out.println("# " + file + " has no mistake");
+                    System.out.println("# " + file + " is valid");
                 }
                 return ExitCode.OK;
             } catch (InvalidConfiguration mistake) {

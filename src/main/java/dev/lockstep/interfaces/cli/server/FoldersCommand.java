@@ -34,15 +34,17 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Command(
         name = "folders",
-        description = "List the folders of this server, or stop, start or remove one while the others run on.",
+        description = "List this server's folders, or stop, start or remove one folder without affecting the others.",
         subcommands = {FoldersCommand.Stop.class, FoldersCommand.Start.class, FoldersCommand.Remove.class})
 public final class FoldersCommand implements Callable<Integer> {
     private static final String CONFIG = "Configuration file of the first folder.";
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /// A node that stops waits for all that programs have written.
+    /// The timeout for stopping or starting a node. It is long because a stopping node first waits until all data
+    /// that programs have written is on disk.
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
-    /// A process that runs has read the switch by then, also on a busy machine.
+    /// The time within which a running `lockstep node` process notices a change of the [FolderSwitch], even on a
+    /// busy machine.
     private static final Duration UNSUPERVISED_MAX = Duration.ofSeconds(15);
 
     @Option(names = "--config", description = CONFIG)
@@ -73,7 +75,8 @@ public final class FoldersCommand implements Callable<Integer> {
         return Folders.files(first).stream().filter(Files::exists).toList();
     }
 
-    /// An order for one folder. Each can be repeated, and says whether it has changed something.
+    /// The base class of the subcommands that act on one folder. Each subcommand is idempotent, and reports
+    /// whether it changed anything.
     abstract static class OnOne implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", description = "The folder.")
         Path folder = Path.of("");
@@ -89,17 +92,20 @@ public final class FoldersCommand implements Callable<Integer> {
                     return unknown();
                 }
                 if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
-                    throw new IOException("you may not change the directory of " + file.get() + ": use sudo");
+                    throw new IOException("you do not have write permission for the directory that contains "
+                            + file.get() + ": use sudo");
                 }
                 return give(file.get());
             });
         }
 
-        /// @param file the folder's configuration
+        /// Runs the subcommand and returns its exit status.
+        ///
+        /// @param file the folder's configuration file
         abstract int give(Path file) throws IOException, InterruptedException;
 
         int unknown() {
-            LogFormat.tell(folder + " is no folder of this server; `lockstep folders` lists them");
+            LogFormat.tell(folder + " is not a folder of this server; `lockstep folders` lists the folders");
             return ExitCode.WRONG_USAGE;
         }
 
@@ -116,7 +122,8 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// @return null if the node does not answer, or its configuration has a mistake
+        /// @return a client for the folder's node; null if the node does not respond or its configuration is
+        ///     invalid
         static @Nullable ApiClient node(Path file) {
             try {
                 return Candidate.configured(file).connect();
@@ -125,9 +132,9 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// Returns when the node has released the folder.
+        /// Stops the folder's node, and waits until the node has released the folder.
         ///
-        /// @return whether anything has changed
+        /// @return false if the folder was already stopped
         boolean stop(Path file) throws IOException, InterruptedException {
             FolderSwitch wanted = new FolderSwitch(file);
             boolean isChanged = !wanted.isOff() || isRunning(file);
@@ -136,8 +143,8 @@ public final class FoldersCommand implements Callable<Integer> {
                 wanted.turnOff(node != null && isAlone(node));
             }
             if (!Polling.every(ASK_AGAIN).atMost(WAIT_MAX).until(() -> !isRunning(file))) {
-                throw new IOException("the node of " + folder + " still runs; if it is an older build, restart the"
-                        + " service or `lockstep node`, then repeat this command");
+                throw new IOException("the node of " + folder + " is still running; if it runs an older version,"
+                        + " restart the service or `lockstep node`, then repeat this command");
             }
             return isChanged;
         }
@@ -161,27 +168,27 @@ public final class FoldersCommand implements Callable<Integer> {
 
     @Command(
             name = "stop",
-            description = "Stop replicating one folder here, also after reboots. Its files stay, and the other servers"
-                    + " count this one as down.")
+            description = "Stop replicating one folder on this server. The folder remains stopped after a"
+                    + " reboot. Its files are kept, and the other servers treat this server as down.")
     static final class Stop extends OnOne {
         @Override
         int give(Path file) throws IOException, InterruptedException {
-            return done(stop(file) ? "is stopped" : "is stopped already");
+            return done(stop(file) ? "is stopped" : "is already stopped");
         }
     }
 
     @Command(
             name = "start",
-            description = "Start a folder that was stopped or could not start, with its configuration of now.")
+            description = "Start a folder that was stopped or failed to start, using its current configuration.")
     static final class Start extends OnOne {
         @Override
         int give(Path file) throws IOException, InterruptedException {
             FolderSwitch wanted = new FolderSwitch(file);
             if (!wanted.isOff() && node(file) != null) {
-                return done("runs already");
+                return done("is already running");
             }
             NodeConfig config = configured(file);
-            // A node that is still stopping would answer in the place of the new one.
+            // Wait until the old node has stopped. Otherwise, its responses would be mistaken for the new node's.
             if (wanted.isOff()) {
                 var _ = stop(file);
             }
@@ -200,20 +207,21 @@ public final class FoldersCommand implements Callable<Integer> {
             for (long begun = System.nanoTime(); node(file) == null; Thread.sleep(ASK_AGAIN)) {
                 Optional<String> reason = LastWords.of(state);
                 if (reason.isPresent() && !LastWords.time(state).equals(lastEnd)) {
-                    throw new IOException(folder + " does not start: " + reason.get());
+                    throw new IOException(folder + " failed to start: " + reason.get());
                 }
                 if (StateDirectory.isLocked(state, Machine.real())) {
-                    // It is comparing its folder, which may be large.
+                    // The node is still scanning its folder, which may be large, so restart the timeout.
                     begun = System.nanoTime();
                 } else if (InstalledService.runs(file)) {
-                    // The service ends when its last folder is stopped.
+                    // The service exits when its last folder is stopped, so it may have to be started again.
                     var _ = InstalledService.run("systemctl", "start", "--no-block", "lockstep");
                 } else if (System.nanoTime() - begun > UNSUPERVISED_MAX.toNanos()) {
-                    LogFormat.tell(folder + " may run again, but no process starts it: run `lockstep node`");
+                    LogFormat.tell(folder + " is enabled again, but no Lockstep process is running to start it:"
+                            + " run `lockstep node`");
                     return ExitCode.UNREACHABLE;
                 }
                 if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-                    throw new IOException(folder + " does not start; see why: journalctl -u lockstep");
+                    throw new IOException(folder + " failed to start; for the reason, see: journalctl -u lockstep");
                 }
             }
             return done("is started");
@@ -222,15 +230,16 @@ public final class FoldersCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description = "End one folder on this server, once it is the last member or no member any more. Its files"
-                    + " and its history stay on the disk.")
+            description = "Remove one folder from this server. The server must be the last member of the"
+                    + " folder's cluster, or must have left that cluster. The folder's files and history are"
+                    + " kept on disk.")
     static final class Remove extends OnOne {
-        @Option(names = "--force", description = "Go on although other servers may still count on this one.")
+        @Option(names = "--force", description = "Continue even if other servers may still depend on this server.")
         private boolean isForced;
 
         @Override
         int unknown() {
-            return done("is no folder of this server: nothing to do");
+            return done("is not a folder of this server: nothing to do");
         }
 
         @Override
@@ -244,16 +253,17 @@ public final class FoldersCommand implements Callable<Integer> {
             Path kept = file.resolveSibling(file.getFileName() + ".removed");
             Files.copy(file, kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             forget(file);
-            return done("is removed, and its files stay. Its history is in " + config.state()
-                    + ", its configuration in " + kept);
+            return done("is removed, but its files are kept. Its history is in " + config.state()
+                    + ", and its configuration is in " + kept);
         }
 
-        /// Whoever deletes the folder afterwards would empty the place, too.
+        /// Refuses to remove a folder that still contains a directory added with `lockstep place`. Deleting the
+        /// folder afterwards would also delete the files in that directory.
         private void requireNoPlace() throws IOException {
             for (Places.Mount place : Places.ofMachine().all()) {
                 if (Folders.real(place.folder()).equals(Folders.real(folder))) {
-                    throw new IOException(place.directory() + " is a place of " + folder
-                            + "; first: lockstep place --remove " + place.directory());
+                    throw new IOException(place.directory() + " was added to " + folder
+                            + " with `lockstep place`; first run: lockstep place --remove " + place.directory());
                 }
             }
         }
@@ -263,17 +273,18 @@ public final class FoldersCommand implements Callable<Integer> {
             if (node != null) {
                 List<String> members = node.members();
                 if (members.size() > 1) {
-                    throw new IOException(folder + " has the members " + String.join(", ", members)
+                    throw new IOException(folder + " still has the members " + String.join(", ", members)
                             + ": run `lockstep leave --folder " + folder
                             + "`, then repeat this command; or add --force");
                 }
             } else if (!new FolderSwitch(file).wasAlone() && !LastWords.isOfRemoval(config.state())) {
-                throw new IOException("other servers may count on " + folder
-                        + ", whose node does not answer: start it by `lockstep folders start`, or add --force");
+                throw new IOException("other servers may still depend on " + folder + ", but its node does not"
+                        + " answer: start the node with `lockstep folders start`, or add --force");
             }
         }
 
-        /// The service needs the first file for as long as there are further ones.
+        /// Deletes the folder's configuration. The first folder's file is only emptied if other folders remain,
+        /// because the service needs that file to exist.
         private void forget(Path file) throws IOException, InterruptedException {
             boolean isLast = existing(first).equals(List.of(file));
             if (isLast) {

@@ -22,13 +22,15 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "init",
-        description = "Create a cluster with this server as its only member, and start the node. The folder may contain"
-                + " files. Other servers join by the command that `lockstep invite` prints.")
+        description = "Create a cluster with this server as its only member, and start the node. The folder may"
+                + " already contain files. To add other servers, run the command that `lockstep invite` prints.")
 public final class InitCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
 
-    @Option(names = "--no-start", description = "Only set the node up; start it later by `lockstep node`.")
+    @Option(
+            names = "--no-start",
+            description = "Set up the node without starting it. Start it later with `lockstep node`.")
     private boolean isOnlySetUp;
 
     private boolean hasRun;
@@ -50,8 +52,8 @@ public final class InitCommand implements Callable<Integer> {
                 options.requireStartable(config);
                 options.keep(config, founding::found);
             }
-            LogFormat.tell((isNew ? "made the folder " + config.folder() + "; " : "")
-                    + "a cluster of one: let others in by `lockstep invite`; settings are in " + options.file());
+            LogFormat.tell((isNew ? "created the folder " + config.folder() + "; " : "") + "created a cluster"
+                    + " with one member; add more servers with `lockstep invite`; settings are in " + options.file());
             if (!isOnlySetUp) {
                 start(config, founding);
             }
@@ -64,7 +66,8 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /// Takes everything back if the node cannot start, so that the command can be repeated with other settings.
+    /// Starts the node. If the node cannot start, the whole setup is rolled back, so that `init` can be repeated
+    /// with other settings.
     private void start(NodeConfig config, Joining founding) throws StartRefused, IOException, InterruptedException {
         try {
             NodeRun.asInstalled(options, config, node -> hasRun = true);
@@ -80,7 +83,8 @@ public final class InitCommand implements Callable<Integer> {
                     }
                 }
                 founding.takeBack();
-                throw new IOException(failed.getMessage() + " (everything that was made is removed again)", failed);
+                throw new IOException(failed.getMessage()
+                        + " (everything that this command created has been removed)", failed);
             }
             throw failed;
         }

@@ -44,18 +44,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "join",
-        description = "Add this server to a cluster. `lockstep invite` on a member prints the whole command.")
+        description = "Add this server to a cluster. Run `lockstep invite` on a member to get the complete command.")
 public final class JoinCommand implements Callable<Integer> {
     private static final Duration TELL_EVERY = Duration.ofSeconds(1);
     private static final int TELL_COMPARED_EVERY = 10_000;
 
-    @Parameters(index = "0", paramLabel = "HOST:PORT", description = "Address of the member that made the invitation.")
+    @Parameters(
+            index = "0",
+            paramLabel = "HOST:PORT",
+            description = "Address of the member that created the invitation.")
     private String member = "";
 
     @Parameters(
             index = "1",
             paramLabel = "TOKEN",
-            description = "The token of the invitation; - reads it from standard input.")
+            description = "The invitation token. Use - to read the token from standard input.")
     private String token = "";
 
     @Mixin
@@ -63,29 +66,37 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Option(
             names = "--witness",
-            description = "Vote without having the folder, so that one of two servers may fail. Needs no --folder.")
+            description = "Join as a witness, which votes but does not store the folder. With a witness, a"
+                    + " cluster of two servers survives the failure of one. A witness needs no --folder.")
     private boolean isWitness;
 
-    @Option(names = "--reader", description = "Receive the folder, and never vote. Changes made here are undone.")
+    @Option(
+            names = "--reader",
+            description = "Join as a reader, which receives the folder but never votes. Changes made on a reader"
+                    + " are reverted.")
     private boolean isReader;
 
-    @Option(names = "--writes", description = "With --reader: replicate the changes made here.")
+    @Option(names = "--writes", description = "With --reader, replicate local changes instead of reverting them.")
     private boolean mayWrite;
 
     @Option(
             names = "--theirs",
-            description = "The cluster's files win: those that differ or are only here are moved out of the folder.")
+            description = "Prefer the cluster's files. Local files that differ, or that exist only on this"
+                    + " server, are moved out of the folder.")
     private boolean isTheirs;
 
     @Option(
             names = "--ours",
-            description = "This folder's files win: those that differ become the newest version on all servers.")
+            description = "Prefer this folder's files. Local files that differ from the cluster's files become"
+                    + " the newest version on all servers.")
     private boolean isOurs;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
-    @Option(names = "--no-start", description = "Only set the node up; start it later by `lockstep node`.")
+    @Option(
+            names = "--no-start",
+            description = "Set up the node without starting it. Start it later with `lockstep node`.")
     private boolean isOnlySetUp;
 
     private boolean isMember;
@@ -129,8 +140,8 @@ public final class JoinCommand implements Callable<Integer> {
         } catch (StartRefused | IOException refused) {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             if (isMember) {
-                LogFormat.tell("this server is a member already; once that is mended, start it: "
-                        + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node"));
+                LogFormat.tell("this server has already joined the cluster; fix the problem above, then start"
+                        + " the node: " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node"));
             }
             return ExitCode.FAILED;
         }
@@ -138,15 +149,16 @@ public final class JoinCommand implements Callable<Integer> {
 
     private Optional<String> contradiction() {
         if (isWitness && (isReader || isOurs || isTheirs)) {
-            return Optional.of("a witness has no folder: leave out --reader, --ours and --theirs");
+            return Optional.of("a witness has no folder, so --witness cannot be combined with --reader, --ours"
+                    + " or --theirs");
         }
         if (isOurs && isTheirs) {
-            return Optional.of("only one side can win: choose --ours or --theirs");
+            return Optional.of("--ours and --theirs cannot be combined: choose one");
         }
         if (mayWrite && !isReader) {
-            return Optional.of("--writes is for --reader: a server always replicates its changes");
+            return Optional.of("--writes requires --reader; a full member always replicates its changes");
         }
-        return Optional.of("a reader changes nothing: add --writes, or leave out --ours")
+        return Optional.of("a reader cannot change the cluster's files: add --writes, or omit --ours")
                 .filter(_ -> isOurs && isReader && !mayWrite);
     }
 
@@ -159,19 +171,22 @@ public final class JoinCommand implements Callable<Integer> {
 
     private void requireSameOrder(Identity known, NodeConfig config, Invitation invitation)
             throws StartRefused, IOException {
-        String anew = "; to join anew, remove it on a member, stop it, and: rm -r " + config.state();
+        String howToRejoin = "; to join again, remove this node with `lockstep members remove` on a member, stop"
+                + " the node, and run: rm -r " + config.state();
         if (!known.isInvitedBy(invitation, config.state())) {
-            throw new StartRefused(config.node() + " belongs to cluster " + known.cluster()
-                    + " already, and the token is from no member that it knows" + anew);
+            throw new StartRefused(config.node() + " already belongs to cluster " + known.cluster()
+                    + ", and the token is not from a known member of that cluster" + howToRejoin);
         }
         JoinTerms.Duty duty = JoinTerms.read(config.state()).duty();
         if (duty != terms().duty()) {
-            throw new StartRefused(config.node() + " has joined as a "
-                    + duty.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " already" + anew);
+            throw new StartRefused(config.node() + " has already joined as a "
+                    + duty.name().toLowerCase(Locale.ROOT).replace('_', ' ') + howToRejoin);
         }
     }
 
-    /// An address of another machine is taken for that of a router which forwards the port. The member checks that.
+    /// Builds the new node's configuration. If the listen address does not belong to this machine, it is assumed
+    /// to be the address of a router that forwards the port. The inviting member verifies that the address is
+    /// reachable.
     private NodeConfig configuration(Address asked) throws InvalidConfiguration, IOException {
         NodeConfig config = options.fresh(() -> OwnAddress.towards(asked));
         return config.address().equals(config.listen()) && OwnAddress.isForeign(config.listen())
@@ -181,12 +196,12 @@ public final class JoinCommand implements Callable<Integer> {
 
     private record Admitted(StoreId store, NodeConfig config) {}
 
-    /// @return empty if the user did not agree
+    /// @return the admitted node's store and configuration; empty if the user did not confirm the join
     private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
             options.requireStartable(config);
-            // Ctrl-C during the question counts as no.
+            // Pressing Ctrl-C at the confirmation prompt counts as "no", so the setup is rolled back.
             Thread undo = new Thread(joining::undo);
             Runtime.getRuntime().addShutdownHook(undo);
             try (Joining.Invited invited = joining.ask(asked, invitation)) {
@@ -197,7 +212,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// @return the configuration with the address at which this node was reached
+    /// Joins the cluster, and returns the configuration with the address at which the cluster reached this node.
     private NodeConfig enter(Joining.Invited invited, NodeConfig config)
             throws StartRefused, IOException, InterruptedException {
         AtomicReference<Address> reached = new AtomicReference<>(config.address());
@@ -205,7 +220,8 @@ public final class JoinCommand implements Callable<Integer> {
         NodeConfig found = config.advertising(Objects.requireNonNull(reached.get()));
         if (!found.address().equals(config.address())) {
             boolean _ = options.toKeep(found).write();
-            LogFormat.tell("the others reach this server at " + found.address() + ", which is kept as advertise");
+            LogFormat.tell("the other members reach this server at " + found.address()
+                    + "; this address is saved as the advertise setting");
         }
         return found;
     }
@@ -218,16 +234,18 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Other users can see the arguments of a process, but not its input.
+    /// Parses the token from the argument or from standard input. Standard input is safer, because other users
+    /// can see the arguments of a process.
     private Invitation invitation() throws IOException, InvalidConfiguration {
         try {
             String given = token;
             if (given.equals("-")) {
-                // ISO 8859-1 keeps each byte.
+                // ISO 8859-1 preserves every byte, so the real encoding can be detected afterwards.
                 String line =
                         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1)).readLine();
                 byte[] saved = Objects.requireNonNullElse(line, "").getBytes(StandardCharsets.ISO_8859_1);
-                // In UTF-16, big-endian, the line ends with the first half of the line end.
+                // In big-endian UTF-16, `readLine` leaves the zero byte of the line terminator behind, so drop
+                // it.
                 int size = saved.length > 0 && saved[saved.length - 1] == 0 ? saved.length & ~1 : saved.length;
                 given = SavedText.of(Bytes.wrap(saved).slice(0, size)).text();
             }
@@ -247,53 +265,55 @@ public final class JoinCommand implements Callable<Integer> {
         if (isWitness) {
             LogFormat.tell(
                     plan.isEmptyFolder()
-                            ? "a witness: none of the " + plan.missing() + " entries will be placed here"
-                            : "a witness has no folder, but " + config.folder() + " has files: leave out --folder");
+                            ? "joining as a witness: none of the " + plan.missing()
+                                    + " entries will be written to this server"
+                            : "a witness has no folder, but " + config.folder() + " contains files: omit --folder");
             return plan.isEmptyFolder();
         }
         if (plan.isEmptyFolder()) {
-            LogFormat.tell(
-                    "the folder " + config.folder() + " is empty; " + plan.missing() + " entries will come here");
+            LogFormat.tell("the folder " + config.folder() + " is empty; " + plan.missing()
+                    + " entries will be copied into it");
             return true;
         }
         Precedence precedence = terms().precedence();
         System.err.printf(
                 Locale.ROOT,
-                "%nThe folder %s has files of its own. Joining does this:%n%n"
-                        + "  %,10d  same here and there: stay as they are%n"
+                "%nThe folder %s already contains files. Joining has this effect on them:%n%n"
+                        + "  %,10d  identical: are left unchanged%n"
                         + "  %,10d  only here: %s%n%s"
                         + "  %,10d  different: %s%n"
-                        + "  %,10d  missing here: come to this folder%n"
+                        + "  %,10d  missing here: are copied to this folder%n"
                         + "  %10d  deleted%n%n",
                 config.folder(),
                 plan.same(),
                 plan.onlyHere(),
-                precedence == Precedence.THEIRS ? "are moved out of the folder" : "come to all other nodes",
+                precedence == Precedence.THEIRS ? "are moved out of the folder" : "are copied to all other nodes",
                 plan.ignored() == 0
                         ? ""
                         : String.format(
-                                Locale.ROOT, "  %,10d  ignored by the cluster: stay as they are%n", plan.ignored()),
+                                Locale.ROOT, "  %,10d  ignored by the cluster: are left unchanged%n", plan.ignored()),
                 plan.different(),
                 switch (precedence) {
-                    case LOG -> "this one becomes a conflict copy beside the cluster's";
-                    case OURS -> "this one replaces the cluster's, which stays in the history";
-                    case THEIRS -> "the cluster's replaces this one, which is moved out of the folder";
+                    case LOG -> "the local file becomes a conflict copy next to the cluster's file";
+                    case OURS -> "the local file replaces the cluster's file, which is kept in the history";
+                    case THEIRS -> "the cluster's file replaces the local file, which is moved out of the folder";
                 },
                 plan.missing(),
                 0);
         plan.examples().forEach(path -> System.err.println("  different: " + path));
         if (plan.mayIgnoreMore() && plan.onlyHere() > 0) {
-            System.err.println("\"Only here\" may count files that .lockstepignore ignores; those stay as they are.");
+            System.err.println("The \"only here\" count may include files that .lockstepignore excludes. Such"
+                    + " files are left unchanged.");
         }
         if (precedence == Precedence.THEIRS) {
             System.err.println("Files that are moved out are kept in " + config.undone() + ".");
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
-            System.err.println("If this folder is an older copy, add --theirs; if it is the newer one, --ours.");
+            System.err.println("If this folder is an older copy, add --theirs. If it is the newer copy, add --ours.");
         }
         return isAgreed || Consent.ask("Join?");
     }
 
-    /// Prints the progress until this node is a voter, or a reader that has everything.
+    /// Prints the progress until this node has become a voter or, if it is a reader, has caught up.
     private void tellProgress(ApiClient node, StoreId self) throws IOException, InterruptedException {
         String before = "";
         while (!hasJoined(node, self)) {
@@ -307,7 +327,7 @@ public final class JoinCommand implements Callable<Integer> {
         long entries = patiently(node, "/v1/status").as(NodeStatus.class).entries();
         LogFormat.tell(
                 isWitness
-                        ? "done: this node votes, and has no folder"
+                        ? "done: this node votes as a witness, and has no folder"
                         : "done: " + entries + " entries are here, and this node "
                                 + (isReader ? "receives every change" : "votes"));
         PlaceOffers.afterStart(node);
@@ -318,11 +338,12 @@ public final class JoinCommand implements Callable<Integer> {
         return "catching up: "
                 + (progress != null && progress.isIncomplete()
                         ? new CatchUpText(progress).line()
-                        : status.entries() + " entries here, log at " + status.appliedIndex() + " of "
+                        : status.entries() + " entries here, log index " + status.appliedIndex() + " of "
                                 + status.commitIndex());
     }
 
-    /// Asks again after a timeout. The node may run in this process, so giving up would stop it while it is only busy.
+    /// Sends a GET request, and retries after every timeout. The node may be running in this process, so giving
+    /// up would stop a node that is merely busy.
     private static ApiClient.Answer patiently(ApiClient node, String path) throws IOException, InterruptedException {
         while (true) {
             try {
@@ -338,8 +359,8 @@ public final class JoinCommand implements Callable<Integer> {
         return isReader ? members.hasJoined() : isVoter(members, self);
     }
 
-    /// Whether this store votes. A former store of the same name may have voted: until the node has caught up, its
-    /// member list is an old one.
+    /// Returns whether this node's store is a voter. Stores are compared instead of node names, because the
+    /// member list is stale until the node has caught up, and may still show an earlier voter with the same name.
     static boolean isVoter(Responses.Roster roster, StoreId self) {
         return roster.members().stream().anyMatch(member -> member.store().equals(self.value()) && member.votes());
     }

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "leave",
-        description = "Remove this server from its cluster, once the others hold its files. Its folder is left"
-                + " unchanged and no longer replicated.")
+        description = "Remove this server from its cluster, after the other members have received its files. The"
+                + " folder is left unchanged, but is no longer replicated.")
 public final class LeaveCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
@@ -37,7 +37,8 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Go on even if changes are not committed, or the majority or last copies of files are lost.")
+            description = "Continue even if local changes are not committed, or if the cluster would lose its"
+                    + " majority or the last copy of a file.")
     private boolean isForced;
 
     @Override
@@ -48,7 +49,7 @@ public final class LeaveCommand implements Callable<Integer> {
             boolean isMeant = api.folder() == null
                     || Folders.containing(api.folder(), file).isPresent();
             if (isMeant && LastWords.isOfRemoval(config.state())) {
-                LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is no member");
+                LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is not a member");
                 return ExitCode.OK;
             }
             return api.run(client -> leave(client, config, file));
@@ -60,7 +61,8 @@ public final class LeaveCommand implements Callable<Integer> {
 
     private int leave(ApiClient client, NodeConfig config, Path file) throws IOException, InterruptedException {
         if (!client.status().folder().equals(config.folder().toString())) {
-            throw new IOException("the node that answers is not that of " + file + ": use `lockstep members remove`");
+            throw new IOException("the node that responded is not the node configured in " + file
+                    + ": use `lockstep members remove`");
         }
         if (!isForced) {
             requireCommitted(client.sync(PATIENCE), config);
@@ -71,7 +73,7 @@ public final class LeaveCommand implements Callable<Integer> {
                 return status;
             }
         } catch (IOException ended) {
-            // The node may end before it has answered.
+            // The node may exit because of its removal before it has sent the response.
             if (!awaitEnd(config)) {
                 throw ended;
             }
@@ -87,18 +89,19 @@ public final class LeaveCommand implements Callable<Integer> {
 
     private static void requireCommitted(ApiClient.Answer sync, NodeConfig config) throws IOException {
         if (sync.statusCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(config.node() + " stays a member: not all changes in its folder are committed. See"
-                    + " lockstep status, or leave them behind with --force");
+            throw new IOException(config.node() + " is still a member, because not all changes in its folder are"
+                    + " committed. See `lockstep status`, or add --force to leave without replicating them");
         }
         List<PathProblem> changing = sync.as(SyncReport.class).changing();
         if (!changing.isEmpty()) {
             PathProblem file = changing.getFirst();
-            throw new IOException(config.node() + " stays a member: " + file.path() + " is not committed, because it "
-                    + file.reason() + ". Stop the program that writes to it, or leave its changes behind with --force");
+            throw new IOException(config.node() + " is still a member: " + file.path()
+                    + " is not committed, because it " + file.reason() + ". Stop the program that writes to the"
+                    + " file, or add --force to leave without replicating the file's changes");
         }
     }
 
-    /// @return whether the node has ended for its removal
+    /// Waits until the node has exited because it was removed from the cluster. Returns false on timeout.
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
         return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> LastWords.isOfRemoval(config.state()));
     }

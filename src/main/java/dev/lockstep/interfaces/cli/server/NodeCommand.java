@@ -15,20 +15,22 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "node",
-        description = "Run this server's node, one for each folder, in the foreground. The same command restarts it.")
+        description = "Run this server's nodes, one for each folder, in the foreground. Use the same command to"
+                + " start them again.")
 public final class NodeCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
 
     @Option(
             names = "--peers",
-            description =
-                    "All nodes of a cluster on one machine, this one included:" + " node1=127.0.0.1:8001,node2=...")
+            description = "For a cluster on one machine, the list of all nodes including this node:"
+                    + " node1=127.0.0.1:8001,node2=...")
     private @Nullable String peers;
 
     @Option(
             names = "--stop-at-end-of-input",
-            description = "Stop when standard input ends, so that the node ends with the program that started it.")
+            description = "Stop when standard input is closed, so that the node exits together with the program"
+                    + " that started it.")
     private boolean isBoundToInput;
 
     @Override
@@ -57,7 +59,7 @@ public final class NodeCommand implements Callable<Integer> {
         } catch (IOException ended) {
             // A read error counts as the end of the input.
         }
-        LogFormat.tell("standard input has ended: stopping");
+        LogFormat.tell("standard input was closed, so the node is stopping");
         running.interrupt();
     }
 }

@@ -25,15 +25,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Supervises the nodes of this machine's folders, each on a thread of its own, and follows each [FolderSwitch]. A
-/// node that cannot start, is stopped, or is removed from its cluster leaves the others running.
+/// Supervises the nodes of this machine's folders, each on its own thread, and starts or stops each node
+/// according to its [FolderSwitch]. If one node cannot start, is stopped, or is removed from its cluster, the
+/// other nodes keep running.
 final class NodeGroup {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final NodeOptions first;
     private final FolderBoard board = new FolderBoard(this::listed, System::nanoTime);
     private final Semaphore ended = new Semaphore(0);
-    /// The last setting for each configuration file. Only the supervising thread uses it.
+    /// The last [FolderSwitch] setting that was seen for each configuration file. Only the supervising thread
+    /// uses this map.
     private final Map<Path, String> switched = new HashMap<>();
 
     private final Map<Path, Runner> runners = new ConcurrentHashMap<>();
@@ -43,7 +45,7 @@ final class NodeGroup {
         this.first = first;
     }
 
-    /// Returns once no node runs any more.
+    /// Runs the nodes, and returns when none of them is running any more.
     ///
     /// @return the exit status; 0 if all folders were stopped
     int run() throws InterruptedException {
@@ -56,13 +58,15 @@ final class NodeGroup {
         int code =
                 runners.values().stream().mapToInt(runner -> runner.code).max().orElse(ExitCode.OK);
         if (code == ExitCode.OK) {
-            // Else systemd takes a start at which all folders are stopped for a failure.
+            // Without this message, systemd would report a failed start if all folders are stopped.
             ServiceNotifier.fromEnvironment().send("READY=1");
         }
         return code;
     }
 
-    /// A file that appears later waits for a setting, because `init` or `join` may still be at work on it.
+    /// Starts or stops a folder's node if its [FolderSwitch] has changed. The node of a configuration file that
+    /// appears after startup is not started until its switch is turned on, because `init` or `join` may still be
+    /// setting the node up.
     private void follow(Path file, boolean isAtStart) {
         String setting = new FolderSwitch(file).setting();
         Runner runner = runners.get(file);
@@ -93,7 +97,7 @@ final class NodeGroup {
                 .toList();
     }
 
-    /// One node, from the order to start it until it has ended.
+    /// Runs one node on its own thread, from the request to start the node until the node has stopped.
     private final class Runner {
         private final Path file;
         private final Thread thread = Thread.ofPlatform().name("node").unstarted(this::run);
@@ -102,7 +106,8 @@ final class NodeGroup {
         private volatile boolean isStopped;
         private volatile boolean hasEnded;
 
-        /// Whether the start of the service waits for this node. It does not wait for one that has failed.
+        /// Whether the service's startup is still waiting for this node. It does not wait for a node that has
+        /// failed.
         private volatile boolean isAwaited = true;
 
         private volatile int code = ExitCode.OK;
@@ -131,13 +136,15 @@ final class NodeGroup {
             ended.release();
         }
 
-        /// @return whether the other nodes have started, too
+        /// Marks this node as started, and returns whether the service's startup is no longer waiting for any
+        /// node.
         private boolean started() {
             isAwaited = false;
             return runners.values().stream().noneMatch(runner -> runner.isAwaited);
         }
 
-        /// The only folder of a machine is started again by the service manager instead.
+        /// Runs the node, retries failed starts, and returns the exit status. If this is the machine's only
+        /// folder, a failed start is not retried here, because systemd restarts the process.
         private int keepRunning() throws InterruptedException {
             String told = "";
             while (!isEnding && !isStopped) {
@@ -170,7 +177,7 @@ final class NodeGroup {
             return Folders.files(first.file()).equals(List.of(file));
         }
 
-        /// Reads the configuration anew each time.
+        /// Reads the current configuration from the file, and runs the node until it stops.
         private int runOnce() throws StartRefused, IOException {
             boolean isFirst = file.equals(first.file());
             NodeOptions options = isFirst ? first : NodeOptions.further(file);

@@ -28,19 +28,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs one node in this process until it is stopped.
 public final class NodeRun {
-    /// Time limit for stopping. After that, the process ends without a clean record of the run, and the next boot
-    /// counts as a power loss. The last sync waits for all that programs have written, and systemd waits for 90 s.
+    /// The time limit for stopping the node. If it expires, the process exits without recording a clean shutdown,
+    /// and the next boot is treated as a power loss. The limit is long because the final sync waits for all data
+    /// that programs have written, but it is below systemd's limit of 90 s.
     private static final long STOP_SECONDS = 80;
 
     private NodeRun() {}
 
-    /// Runs beside the node, for example to print its progress.
+    /// A task that runs while the node is running, for example to print the node's progress.
     @FunctionalInterface
     interface Companion {
         void accompany(ApiClient node) throws IOException, InterruptedException;
     }
 
-    /// Runs a configured node by this machine's service if that uses the same configuration, else in this process.
+    /// Starts a configured node. If this machine's systemd service uses the same configuration, the service runs
+    /// the node. Otherwise, the node runs in this process.
     static void asInstalled(NodeOptions options, NodeConfig config, Companion companion)
             throws StartRefused, IOException, InvalidConfiguration, InterruptedException {
         ExpectedMounts.beside(options.file()).remember(config.home());
@@ -59,15 +61,16 @@ public final class NodeRun {
         }
     }
 
-    /// @param https for other machines, null if they may not use the API
+    /// @param https the settings for API access from other machines; null if the API is only available locally
     static void inForeground(NodeConfig config, @Nullable HttpsConfig https, Companion companion)
             throws StartRefused, IOException, InterruptedException {
         untilStopped(config, https, true, FolderBoard.ofOne(), () -> true, cause -> fail(config, cause), companion);
     }
 
-    /// @param isFirst whether it is the node of the first folder of this process
-    /// @param started see [ServiceReport]
-    /// @param failed  receives the cause when the node cannot go on
+    /// @param isFirst whether this node serves the first folder of this process
+    /// @param started called once this node has started; returns whether all nodes of the process have started
+    ///     (see [ServiceReport])
+    /// @param failed  receives the cause if the node cannot continue
     static void untilStopped(
             NodeConfig config,
             @Nullable HttpsConfig https,
@@ -82,7 +85,8 @@ public final class NodeRun {
         while (true) {
             AtomicBoolean isRenewed = new AtomicBoolean();
             Consumer<Throwable> ended = cause -> {
-                // Several parts may notice the removal, some only when the next run has begun.
+                // A key renewal removes the node from the cluster. Several components may report that removal,
+                // some of them only after the node has restarted.
                 if (!(isRenewed.get() && Node.isRemoval(cause)) && !isRenewal(config, cause)) {
                     failed.accept(cause);
                 } else if (!isRenewed.getAndSet(true)) {
@@ -110,7 +114,7 @@ public final class NodeRun {
         }
     }
 
-    /// Whether the process is shutting down.
+    /// Returns whether the JVM is shutting down.
     private static boolean isEnding() {
         return !forget(Thread.ofPlatform().unstarted(() -> {}));
     }
@@ -126,7 +130,8 @@ public final class NodeRun {
             throws StartRefused, IOException, InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         Thread running = Thread.currentThread();
-        // The node may still be waiting for its peers to found a cluster.
+        // Register the shutdown hook before starting the node, because the start may block while the node waits
+        // for its peers to create a cluster.
         Thread hook = new Thread(() -> {
             running.interrupt();
             awaitQuietly(stopped);
@@ -144,8 +149,8 @@ public final class NodeRun {
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
                     + ", peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
-                LogFormat.tell(
-                        "bound to this machine alone: nodes do not prove who they are, and the API needs no credential");
+                LogFormat.tell("listening on this machine only: nodes do not authenticate each other, and the"
+                        + " API needs no credential");
             }
 
             companion.accompany(ApiClient.at(api.address()));
@@ -163,7 +168,7 @@ public final class NodeRun {
         }
     }
 
-    /// @return false if the hooks are running
+    /// Removes a shutdown hook. Returns false if the JVM is already shutting down.
     private static boolean forget(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -181,22 +186,23 @@ public final class NodeRun {
         }
     }
 
-    /// The node can no longer guarantee its data, so the process ends at once, with one line: a second
-    /// thread that fails meanwhile waits here for that.
+    /// Prints one error line and halts the process immediately, because the node can no longer guarantee the
+    /// safety of its data. The method is synchronized, so a second failing thread blocks until the process has
+    /// exited.
     public static synchronized void fail(NodeConfig config, Throwable cause) {
         LastWords.keep(config.state(), cause);
         String why = cause instanceof IOException ? cause.getMessage() : LastWords.keepDefect(config.state(), cause);
-        Runtime.getRuntime().halt(ended(cause, "the node cannot go on: " + why));
+        Runtime.getRuntime().halt(ended(cause, "the node cannot continue: " + why));
     }
 
-    /// Prints why the node is not running, and how to start it if nothing restarts it.
+    /// Prints why the node is not running. If systemd will not restart the node, also prints how to start it.
     ///
     /// @return the exit status
     static int ended(Throwable cause, String line) {
         LogFormat.tell(line);
         int code = ExitCode.of(cause);
         if (code == ExitCode.NEEDS_SOMEBODY && InstalledService.isThisProcess()) {
-            LogFormat.tell(InstalledService.ENDED + "; once this is mended: " + InstalledService.START);
+            LogFormat.tell(InstalledService.ENDED + "; after fixing the problem, run: " + InstalledService.START);
         }
         return code;
     }

@@ -15,11 +15,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// Answers [InetAddress#getLocalHost()] without waiting for DNS. Libraries call it only to name the process, and a
-/// server whose name is not in DNS would wait ten seconds at every start.
+/// Answers [InetAddress#getLocalHost()] without a long wait for DNS. Libraries call that method only to name the
+/// process. Without this resolver, a server whose name is not in DNS would wait ten seconds at every start.
 ///
-/// Java caches that answer for all lookups of the machine's name, also for the address of the node. So it is the true
-/// one if that comes in time, and else the machine's address in the network.
+/// Java caches the answer for all lookups of the machine's name, including the lookup of the node's own address.
+/// The resolver therefore returns the real result if it arrives within 100 ms, and otherwise the machine's
+/// network address.
 public final class OwnNameResolver extends InetAddressResolverProvider {
     private static final Duration LOOKUP_MAX = Duration.ofMillis(100);
 
@@ -53,7 +54,7 @@ public final class OwnNameResolver extends InetAddressResolverProvider {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        // Without the name, Java would ask DNS for it by a reverse lookup.
+        // Attach the host name to the address. Otherwise, Java would make a reverse DNS lookup to find the name.
         return List.of(InetAddress.getByAddress(own, inNetwork().getAddress()));
     }
 

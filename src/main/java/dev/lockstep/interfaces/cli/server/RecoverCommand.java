@@ -20,14 +20,16 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "recover",
-        description =
-                "After a majority of the members is permanently lost: make this stopped node the only member. It keeps"
-                        + " all its data. Changes that only the lost members had are lost. None of them may start with its old state.")
+        description = "Make this stopped node the only member of its cluster, after a majority of the members"
+                + " has been permanently lost. The node keeps all its data. Changes that only the lost members"
+                + " had are lost. Never start a lost member again with its old state.")
 public final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
 
-    @Option(names = "--peers", description = "The same as for `lockstep node`, for a cluster on one machine.")
+    @Option(
+            names = "--peers",
+            description = "For a cluster on one machine, the same list of nodes as for `lockstep node`.")
     private @Nullable String peers;
 
     @Option(names = "--yes", description = "Confirm that the other members are permanently lost.")
@@ -36,8 +38,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (!isAgreed) {
-            LogFormat.tell(
-                    "this gives up all other members for good, and what only they have; if they are lost: --yes");
+            LogFormat.tell("this command permanently removes all other members, and data that only they have is"
+                    + " lost; if those members cannot be recovered, add --yes to confirm");
             return ExitCode.WRONG_USAGE;
         }
         try {
@@ -52,8 +54,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     + (peers == null
                             ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
                             : " as usual")
-                    + "; then let new servers in: lockstep invite");
-            LogFormat.tell("once it runs, lockstep status names the files whose bytes only the others had");
+                    + "; then add new servers with: lockstep invite");
+            LogFormat.tell("once the node is running, `lockstep status` lists the files whose contents were"
+                    + " stored only on the lost members");
             return ExitCode.OK;
         } catch (StateDirectory.InUse running) {
             LogFormat.tell(running.fact() + ": stop that node first: " + InstalledService.howToStop(options.file()));

@@ -18,8 +18,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "reload",
-        description = "Let the running nodes of this server read their configuration again, and name the settings that"
-                + " need a restart. `systemctl reload lockstep` runs this.")
+        description = "Make this server's running nodes reload their configuration, and list the changed"
+                + " settings that need a restart. `systemctl reload lockstep` runs this command.")
 public final class ReloadCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -51,7 +51,7 @@ public final class ReloadCommand implements Callable<Integer> {
         if (!reloaded.needRestart().isEmpty()) {
             LogFormat.tell("these settings" + name + " need a restart: " + String.join(", ", reloaded.needRestart()));
         } else if (reloaded.applied().isEmpty()) {
-            LogFormat.tell(LogFormat.UNCHANGED + "the settings" + name + " are as before");
+            LogFormat.tell(LogFormat.UNCHANGED + "the settings" + name + " are the same as before");
         }
         return ExitCode.OK;
     }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "renew-key",
-        description = "Give this server's node a new key; the cluster never accepts the old one again. The node is no"
-                + " member for some seconds, and keeps its folder and history.")
+        description = "Give this server's node a new key. The cluster never accepts the old key again. The node"
+                + " leaves the cluster for a few seconds, and keeps its folder and history.")
 public final class RenewKeyCommand implements Callable<Integer> {
     private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
@@ -39,8 +39,8 @@ public final class RenewKeyCommand implements Callable<Integer> {
             if (!Polling.every(ASK_AGAIN)
                     .atMost(Duration.ofSeconds(timeoutSeconds))
                     .until(() -> hasJoined(client, store))) {
-                LogFormat.tell("the key " + store + " is not in use after " + timeoutSeconds + " s; the node goes on"
-                        + " with the renewal by itself, and its log says what it waits for");
+                LogFormat.tell("the new key " + store + " is not in use after " + timeoutSeconds + " s; the node"
+                        + " continues the renewal in the background, and its log shows what it is waiting for");
                 return ExitCode.NOT_IN_TIME;
             }
             System.out.println("the new key is " + store);
@@ -48,14 +48,15 @@ public final class RenewKeyCommand implements Callable<Integer> {
         });
     }
 
-    /// @return the id of the new store
+    /// Asks the node to begin the key renewal, and returns the id of its new store.
     private static String begin(ApiClient client) throws IOException {
         try {
             return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
                     .as(Responses.Renewal.class)
                     .store();
         } catch (ApiClient.Refused refused) {
-            // The exit status of other changes of the members.
+            // Rethrow as a plain IOException, so that the exit status is the same as for other membership
+            // changes.
             throw new IOException(refused.getMessage(), refused);
         }
     }

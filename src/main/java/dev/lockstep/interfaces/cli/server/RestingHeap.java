@@ -4,12 +4,13 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
-/// Gives the heap back to the system once the process is at rest. The serial collector changes the size of the heap
-/// only in a full collection, and a node at rest never needs one. For one thread.
+/// Returns unused heap memory to the operating system when the process is idle. This needs an explicit
+/// collection: the serial collector resizes the heap only in a full collection, and an idle node never triggers a
+/// full collection. Not thread-safe.
 final class RestingHeap {
     static final Duration EVERY = Duration.ofSeconds(5);
 
-    /// Of the processor time between two checks.
+    /// The process counts as idle if it has used less CPU time than this between two checks.
     private static final Duration RESTING_MAX = EVERY.dividedBy(20);
 
     private static final long GROWTH_BYTES_MIN = 8 << 20;
@@ -17,7 +18,7 @@ final class RestingHeap {
     private Duration used = Duration.ZERO;
     private long restingBytes;
 
-    /// Must be called at the interval [#EVERY].
+    /// Shrinks the heap if the process is idle and the heap has grown. Must be called at the interval [#EVERY].
     void check() {
         Duration before = used;
         used = ProcessHandle.current().info().totalCpuDuration().orElse(before);
@@ -28,7 +29,8 @@ final class RestingHeap {
         }
     }
 
-    /// Afterwards the ratios of `node.options` hold again, with which the heap grows in one step.
+    /// Runs a full collection with temporarily lowered free-heap ratios. The ratios from `node.options` are
+    /// restored afterwards, so that the heap grows in a single step under load.
     private static void shrink() {
         HotSpotDiagnosticMXBean machine = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = machine.getVMOption("MinHeapFreeRatio").getValue();

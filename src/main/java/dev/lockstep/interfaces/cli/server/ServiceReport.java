@@ -11,13 +11,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
-/// Reports to systemd that the node is ready and alive, with a line about its state, and logs changes of that state.
-/// Puts each status on the [FolderBoard]. [ServiceStart] decides when the node counts as started.
+/// Sends readiness, watchdog and status notifications for a node to systemd, and logs changes of the node's
+/// state. Also publishes each status on the [FolderBoard]. [ServiceStart] decides when the node counts as
+/// started.
 final class ServiceReport {
-    /// A fraction of the unit's `WatchdogSec=`.
+    /// The interval between reports. It must be well below the `WatchdogSec=` of the systemd unit.
     private static final Duration EVERY = Duration.ofSeconds(5);
 
-    /// While `systemctl start` waits.
+    /// How often readiness is checked while `systemctl start` is waiting.
     private static final Duration STARTING_EVERY = Duration.ofMillis(100);
 
     private final ServiceNotifier notifier = ServiceNotifier.fromEnvironment();
@@ -28,7 +29,7 @@ final class ServiceReport {
     private final BooleanSupplier started;
     private boolean isServiceReady;
 
-    /// @param started is called once this node has started, until it answers that all nodes of the process have
+    /// @param started polled once this node has started; returns true when all nodes of the process have started
     ServiceReport(Node node, FolderBoard board, BooleanSupplier started) {
         this.board = board;
         this.node = node;
@@ -62,13 +63,13 @@ final class ServiceReport {
             states.see(status.hasQuorum(), status.deletionsHalted());
 
             if (isServiceReady) {
-                // Repeats READY=1, because the first message may have been lost.
+                // READY=1 is sent again with every report, because the first message may have been lost.
                 notifier.send("READY=1", "WATCHDOG=1", "STATUS=" + line(status));
             } else {
                 notifier.send("WATCHDOG=1", "STATUS=" + line(status));
             }
         } catch (CompletionException late) {
-            // Without a status, no sign of life is sent.
+            // The node did not return its status, so no watchdog notification is sent.
         }
     }
 
@@ -77,10 +78,10 @@ final class ServiceReport {
         if (progress != null && progress.isIncomplete() && status.hasQuorum()) {
             return status.folder() + ": catching up, " + new CatchUpText(progress).line();
         }
-        String leader = status.leader() == null ? "no leader, changes wait" : "leader " + status.leader();
+        String leader = status.leader() == null ? "no leader, changes are on hold" : "leader " + status.leader();
         return status.folder() + ": " + status.entries() + " entries, " + leader
                 + (status.inSync()
                         ? ", in sync"
-                        : ", " + status.pending() + " to send, " + status.toPlace() + " to place");
+                        : ", " + status.pending() + " to send, " + status.toPlace() + " to write");
     }
 }

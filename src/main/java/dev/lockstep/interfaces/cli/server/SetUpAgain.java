@@ -13,9 +13,10 @@ import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 
-/// Makes `init`, `join` and `up` idempotent: on a member they keep the given settings and see to it that the node runs.
+/// Makes `init`, `join` and `up` idempotent. On a server that is already a member, these commands only save the
+/// given settings and make sure that the node is running.
 record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
-    /// @param isOnlySetUp whether to start and restart nothing
+    /// @param isOnlySetUp true to save the settings without starting or restarting the node
     void run(boolean isOnlySetUp) throws StartRefused, IOException, InterruptedException {
         identity.requireOf(config.home());
         LastWords.requireNotRemoved(config.state());
@@ -23,24 +24,25 @@ record SetUpAgain(NodeOptions options, NodeConfig config, Identity identity) {
         ExpectedMounts.beside(options.file()).remember(config.home());
         boolean isRunning = StateDirectory.isInUse(config.state());
         if (isRunning || isOnlySetUp || InstalledService.runs(options.file())) {
-            // Otherwise the node runs in this process, and warns by itself.
+            // Warn only in these cases. In all others, the node starts in this process and prints the warning
+            // itself.
             config.secret().flatMap(Secret::problem).ifPresent(problem -> LogFormat.tell("warning: " + problem));
         }
         String member = config.node() + " is a member of cluster " + identity.cluster();
         String changed = "changed the settings in " + options.file();
         boolean isStale = isChanged && (isOnlySetUp || !isRunning || !reload());
         if (!isOnlySetUp && (!isRunning || (isStale && InstalledService.runs(options.file())))) {
-            LogFormat.tell((isChanged ? changed + "; " : "") + member + ", and is started");
+            LogFormat.tell((isChanged ? changed + "; " : "") + member + ", and is being started");
             NodeRun.asInstalled(options, config, _ -> {});
         } else if (isChanged) {
             LogFormat.tell(
                     changed + (isStale ? "; they take effect when the node is started again" : "; they apply now"));
         } else {
-            LogFormat.tell(LogFormat.UNCHANGED + member + (isRunning ? ", and runs" : ""));
+            LogFormat.tell(LogFormat.UNCHANGED + member + (isRunning ? ", and is running" : ""));
         }
     }
 
-    /// @return whether the running node has taken all settings
+    /// Asks the running node to reload its configuration, and returns whether all settings have taken effect.
     private boolean reload() throws InterruptedException {
         try {
             return ReloadCommand.reload(ApiOptions.of(options.file()).connect())

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes a line into the node's log when changes begin to wait for a majority or deletions are halted, and one when
-/// that has ended. One thread.
+/// Logs a warning when the node loses its majority or halts deletions, and logs another message when that
+/// condition ends. Not thread-safe.
 final class StateLog {
     private static final Logger log = LoggerFactory.getLogger(StateLog.class);
 
@@ -13,22 +13,23 @@ final class StateLog {
     private boolean wasSilent;
     private boolean isHalted;
 
-    /// Call this every few seconds. A majority that is missing only once is an election.
+    /// Records the node's current state. Call this method every few seconds. A majority that is missing in only
+    /// one call is assumed to be a leader election, and is not logged.
     ///
-    /// @param halted why deletions are halted; null if they are not
+    /// @param halted the reason why deletions are halted; null if they are not halted
     void see(boolean hasMajorityNow, @Nullable String halted) {
         if (hasMajority && !hasMajorityNow && wasSilent) {
             hasMajority = false;
-            log.atWarn().log("no majority of the nodes answers: changes wait");
+            log.atWarn().log("no majority of the nodes answers: changes cannot be committed");
         } else if (!hasMajority && hasMajorityNow) {
             hasMajority = true;
-            log.atInfo().log("a majority of the nodes answers again: changes go on");
+            log.atInfo().log("a majority of the nodes answers again: changes can be committed");
         }
         wasSilent = !hasMajorityNow;
         if (!isHalted && halted != null) {
             log.atWarn().addKeyValue("reason", halted).log("deletions are halted");
         } else if (isHalted && halted == null) {
-            log.atInfo().log("deletions go on");
+            log.atInfo().log("deletions have resumed");
         }
         isHalted = halted != null;
     }

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Found a cluster, join it, or just start the node: the same command on every machine, in any"
-                + " order, any number of times.")
+        description = "Create a cluster, join it, or just start the node, whichever is needed. You can run the"
+                + " same command on every machine, in any order, and any number of times.")
 public final class UpCommand implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final JoinTerms TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);
@@ -38,17 +38,20 @@ public final class UpCommand implements Callable<Integer> {
             names = "--with",
             required = true,
             paramLabel = "HOSTS",
-            description = "The machines to ask, between commas, each as HOST or HOST:PORT. The first three found the"
-                    + " cluster, once all answer.")
+            description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. The first"
+                    + " three machines create the cluster, once all of them respond.")
     private String with = "";
 
     @Option(
             names = "--timeout",
             converter = Amount.Seconds.class,
-            description = "Give up if this machine is no member after so many seconds, or a time such as 5m.")
+            description = "Give up if this machine has not become a member within this time, given in seconds or"
+                    + " with a unit such as 5m.")
     private int timeoutSeconds;
 
-    @Option(names = "--join-only", description = "Never found a cluster: wait until a listed machine is a member.")
+    @Option(
+            names = "--join-only",
+            description = "Never create a cluster. Wait until one of the listed machines is a member, and then join.")
     private boolean isJoinOnly;
 
     @Mixin
@@ -64,8 +67,9 @@ public final class UpCommand implements Callable<Integer> {
             NodeConfig config = options.fresh(seeds::own);
             awaitDisk(config);
             Secret secret = config.secret()
-                    .orElseThrow(() -> new InvalidConfiguration("no secret is named: --secret-file FILE, with the same"
-                            + " 32 random characters or more on every machine"));
+                    .orElseThrow(() -> new InvalidConfiguration("no secret is configured: add --secret-file"
+                            + " FILE; the file must contain the same secret of at least 32 random characters on"
+                            + " every machine"));
             Optional<Identity> member = Identity.read(config.state());
             if (member.isPresent()) {
                 new SetUpAgain(options, config, member.get()).run(false);
@@ -77,7 +81,8 @@ public final class UpCommand implements Callable<Integer> {
         } catch (InterruptedException stopped) {
             return ExitCode.OK;
         } catch (TimeoutException late) {
-            LogFormat.tell("no member after " + timeoutSeconds + " s; the same command goes on from here");
+            LogFormat.tell("this machine is still not a member after " + timeoutSeconds
+                    + " s; run the same command again to continue");
             return ExitCode.NOT_IN_TIME;
         } catch (StartRefused | IOException refused) {
             return NodeRun.ended(refused, String.valueOf(refused.getMessage()));
@@ -104,14 +109,16 @@ public final class UpCommand implements Callable<Integer> {
             while (invited.isPresent() && !join(joining, invited.get())) {
                 invited = search(joining, seeds, secret);
             }
-            // If the process is killed before this, the next `up` finds the state and writes the settings.
+            // If the process is killed before this line, the next `up` finds the state directory and writes the
+            // settings.
             boolean _ = options.toKeep(config).write();
             LogFormat.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
                     + "; settings are in " + options.file());
         }
     }
 
-    /// @return empty if this machine has become a founding member
+    /// Polls the listed machines, and returns an invitation to the existing cluster. Returns empty if this
+    /// machine has instead become a founding member of a new cluster.
     private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret)
             throws StartRefused, IOException, InterruptedException, TimeoutException {
         try (Joining.Search search = joining.search(seeds, secret, isJoinOnly)) {
@@ -135,7 +142,7 @@ public final class UpCommand implements Callable<Integer> {
             var _ = invited.join(TERMS, false);
             return true;
         } catch (IOException refused) {
-            // Each attempt adds an invitation to the log.
+            // Retry less often here, because each attempt adds an invitation to the replicated log.
             pause("not admitted yet: " + refused.getMessage(), RETRY.multipliedBy(10));
             return false;
         }

@@ -1,5 +1,5 @@
-/// The commands that set a node up, run it and take it away. In: settings. Out: nodes that run in this process or as
-/// the service.
+/// The commands that set up, run, reconfigure and remove a node. They take settings from the command line and the
+/// configuration file, and run nodes either in this process or through the systemd service.
 ///
 /// May use `api`, `api.json`, `cli.admin`, `cli.client`, `cli.config`, `cli.health`, `cli.text`, `members`,
 /// `members.setup`, `node`, `node.config`, `node.status`, `overview`, `state` and `verify`.

@@ -17,7 +17,8 @@ final class FolderCheckTest {
 
     private final Findings findings = new Findings("sudo lockstep doctor");
 
-    /// Names with the times of their last change, except that of the folder itself, where a file is tried.
+    /// Returns every path in the folder with its ctime. The folder itself is left out, because the check creates
+    /// a test file in it.
     private List<String> image() throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> all = Files.walk(folder)) {
@@ -29,7 +30,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void nothingIsChanged() throws IOException {
+    void checkDoesNotModifyExistingFiles() throws IOException {
         Files.createDirectory(folder.resolve(".lockstep"));
         Files.writeString(Files.createDirectory(folder.resolve("shop")).resolve("orders.db-wal"), "");
         List<String> before = image();
@@ -40,7 +41,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void whatIsNotSeenIsNoProblem() {
+    void checkSkippedForLackOfPermissionIsNotCountedAsAProblem() {
         findings.unseen("user ann may not look into /srv/shared");
         assertThat(findings.hasProblems()).isFalse();
         assertThat(findings.toString())
@@ -49,7 +50,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void missingFolderIsNamed() {
+    void missingFolderIsReportedAsAProblem() {
         FolderCheck.run(folder.resolve("missing"), findings);
         assertThat(findings.toString()).startsWith("PROBLEM  there is no directory " + folder.resolve("missing"));
     }

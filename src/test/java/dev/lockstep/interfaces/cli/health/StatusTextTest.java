@@ -74,7 +74,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void buildsAreNamedOnlyWhileTheyDiffer() {
+    void versionsAreListedOnlyWhenMembersRunDifferentVersions() {
         String current = "\"version\": \"1.0\", \"commit\": \"0123abcd\"";
         String older = "\"version\": \"1.0\", \"commit\": null";
         String unheard = "\"version\": null, \"commit\": null";
@@ -92,7 +92,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void readerReportsTheChangesThatItHasUndone() {
+    void statusReportsTheChangesThatAReaderHasReverted() {
         assertThat(checked("""
                 , "undone": {"changes": 0, "lastWritten": null, "files": 0, "bytes": 0, "unsent": 0, "isLarge": false}
                 """)).isEmpty();
@@ -100,15 +100,15 @@ final class StatusTextTest {
                 , "undone": {"changes": 3, "lastWritten": "a", "files": 1, "bytes": 9, "unsent": 2, "isLarge": true}
                 """))
                 .contains(
-                        "web1 undone: 3 changes since the start, such as a\n",
+                        "web1 undone: 3 changes since the node started, such as a\n",
                         "1 copy",
                         "2 versions are not",
                         "WARNING");
     }
 
     @Test
-    void nodesReportTheDamageThatTheyFound() {
-        assertThat(checked("")).as("an older build").isEmpty();
+    void statusReportsDamageFoundByTheSelfCheck() {
+        assertThat(checked("")).as("an older version reports no self-check").isEmpty();
         assertThat(checked("""
                 , "selfCheck": {"isOn": true, "finishedMillis": 0, "repaired": 0, "differences": []}
                 """)).isEmpty();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// A run that is due happens, also if the runner is ended before the command has succeeded.
+/// Tests that a pending hook run is not lost, even if the runner is stopped before the command has succeeded.
 final class HookRunnerIT {
     private final ExecutorService runners = Executors.newVirtualThreadPerTaskExecutor();
     private final CountDownLatch waitsForChanges = new CountDownLatch(1);
@@ -59,7 +59,7 @@ final class HookRunnerIT {
     }
 
     @Test
-    void theFirstRunIsRepeatedIfItFailed() throws Exception {
+    void firstRunIsRepeatedAfterRestartIfTheCommandFailed() throws Exception {
         start("false");
         waitsForChanges.await();
         start("false");
@@ -67,16 +67,17 @@ final class HookRunnerIT {
     }
 
     @Test
-    void theFirstRunIsRepeatedIfItWasCutShort() {
+    void firstRunIsRepeatedAfterRestartIfTheCommandWasInterrupted() {
         start("tail -f /dev/null");
         awaitRuns(1);
         start("tail -f /dev/null");
         awaitRuns(2);
     }
 
-    /// Then the service counts as started, and whoever started it relies on it.
+    /// The service reports that it has started at this point, and the caller relies on no later change being
+    /// missed.
     @Test
-    void hookHasBegunOnceItsLogIndexIsSaved() throws Exception {
+    void hookReportsReadinessOnlyAfterSavingItsLogIndex() throws Exception {
         Hook hook = new Hook("hook", List.of(), "true", false, Duration.ofMinutes(1));
         ApiClient client =
                 ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));
@@ -97,9 +98,9 @@ final class HookRunnerIT {
         }
     }
 
-    /// As `nginx -t` does, whose last line only says that the test failed.
+    /// The command imitates `nginx -t`, which prints the reason first and only "test failed" in its last line.
     @Test
-    void reasonOfAFailureIsShown() throws Exception {
+    void failureResultIncludesTheLastFiveOutputLines() throws Exception {
         Hook hook = new Hook(
                 "hook",
                 List.of(),
@@ -111,9 +112,9 @@ final class HookRunnerIT {
                         new HookCommand.Ending(false, "failed: 7\n8\n9\nunknown directive \"lisssten\"\ntest failed"));
     }
 
-    /// An upgrade restarts the service of the hooks, but not what they have started.
+    /// An upgrade restarts the hook service, but must not stop the daemons that hooks have started.
     @Test
-    void runningCommandEndsWithTheProgramButNotWhatEarlierOnesStarted() throws Exception {
+    void shutdownStopsRunningCommandButNotDaemonsOfEarlierCommands() throws Exception {
         Path hooks =
                 Files.writeString(Files.createDirectory(home.resolve("etc")).resolve("hooks.toml"), """
                 [earlier]
@@ -160,9 +161,9 @@ final class HookRunnerIT {
                 .orElseThrow();
     }
 
-    /// The service does not start it again and again.
+    /// This exit status tells systemd not to restart the service in a loop.
     @Test
-    void aFileInTheFolderNeedsSomebody() throws IOException {
+    void hooksFileInsideTheFolderIsRefusedAsAPermanentError() throws IOException {
         Path file = Files.writeString(home.resolve("hooks.toml"), "[hook]\nrun = \"true\"\n");
         int exitCode = new CommandLine(new HooksCommand())
                 .execute(
@@ -191,7 +192,7 @@ final class HookRunnerIT {
 
     private void answer(HttpExchange exchange) throws IOException {
         if (exchange.getRequestURI().getPath().equals("/v1/changes/")) {
-            // No change follows, so there is no answer.
+            // Leave the long poll unanswered, as a real node does while nothing changes.
             waitsForChanges.countDown();
             return;
         }

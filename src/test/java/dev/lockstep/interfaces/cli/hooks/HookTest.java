@@ -38,7 +38,7 @@ final class HookTest {
     }
 
     @Test
-    void wrongValuesAreNamedAndTheHookStillRuns() throws Exception {
+    void wrongValuesCauseWarningsButTheHookIsStillLoaded() throws Exception {
         Path file = file("""
                 [a]
                 paths = ["/etc/nginx/sites/*.conf", "/etc/nginx/sites-old/"]
@@ -54,12 +54,12 @@ final class HookTest {
                 .allMatch(line -> line.startsWith(file + ", [a]: "))
                 .satisfiesExactly(
                         line -> assertThat(line).endsWith("write \"/sites/*.conf\""),
-                        line -> assertThat(line).contains("at-start is true or false"),
+                        line -> assertThat(line).contains("at-start must be true or false"),
                         line -> assertThat(line).contains("timeout = 0"));
     }
 
     @Test
-    void aFileNamesHooks() throws Exception {
+    void hooksAreParsedFromTheFile() throws Exception {
         Path file = file("""
                 [reload-nginx]
                 paths = ["nginx/", "certs/*.pem"]
@@ -83,12 +83,12 @@ final class HookTest {
     }
 
     @Test
-    void mistakesAreNamedWithTheWayOut() throws Exception {
+    void invalidFileIsRejectedWithAdviceOnTheFix() throws Exception {
         Map<String, String> mistakes = Map.of(
-                "run = \"true\"", "belongs below the name of a hook",
-                "[a]\npaths = [\"x\"]", "say what to run",
+                "run = \"true\"", "must be inside a hook's section",
+                "[a]\npaths = [\"x\"]", "the command is missing",
                 "[a]\nrun = \"true\"\npath = \"x\"", "no such key: path",
-                "[a]\nrun = \"true\"\npaths = \"x\"", "write a list",
+                "[a]\nrun = \"true\"\npaths = \"x\"", "paths must be a list",
                 "[a]\nrun = \"true\"\ntimeout = \"long\"", "write it like",
                 "[\"a/b\"]\nrun = \"true\"", "letters, digits");
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
@@ -101,15 +101,15 @@ final class HookTest {
     }
 
     @Test
-    void aFileThatOthersCanChangeIsRefused() throws Exception {
+    void hooksFileWritableByOtherUsersIsRefused() throws Exception {
         Path file = file("[a]\nrun = \"true\"");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
 
-        assertThatThrownBy(() -> read(file)).hasMessageContaining("may be changed by others");
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("may be changed by other users");
     }
 
     @Test
-    void aCommandGetsItsChangesAndEndsInTime() throws Exception {
+    void commandReceivesTheChangesAndIsKilledAtTheTimeout() throws Exception {
         var change = JsonMapper.shared().readTree("{\"path\":\"a\"}");
         Hook says = new Hook(
                 "says",
@@ -127,11 +127,11 @@ final class HookTest {
         assertThat(new HookCommand()
                         .run(stays, directory, "0", List.of(), false)
                         .text())
-                .startsWith("ended after");
+                .startsWith("timed out after");
     }
 
     @Test
-    void aStateIsReadAsItWasWritten() throws Exception {
+    void stateSurvivesARoundTripAndDamagedStateIsRejected() throws Exception {
         Path file = directory.resolve("state");
         HookState.Ran ran = new HookState.Ran("7", Instant.parse("2026-12-21T14:03:11Z"));
         for (HookState state : List.of(
@@ -146,7 +146,7 @@ final class HookTest {
 
     @ParameterizedTest
     @EnumSource
-    void fileInAnyFormNamesTheSameHook(SavedForm form) throws Exception {
+    void hookIsParsedIdenticallyInEveryEncodingAndLineEnding(SavedForm form) throws Exception {
         String text = "# Reload\n[reload]\npaths\u00a0= [\u00a0\"nginx/\"]\nrun = \"true\"\ntimeout = \"5\u00a0m\"\n";
         Path file = Files.write(file(""), form.of(text));
 
@@ -166,9 +166,9 @@ final class HookTest {
     }
 
     @Test
-    void noBreakSpaceInACommandIsNamed() throws Exception {
+    void noBreakSpaceInACommandCausesAWarning() throws Exception {
         assertThat(read(file("[a]\nrun = \"nginx\u00a0-t\""))).hasSize(1);
-        assertThat(warnings).singleElement().asString().contains("run has a no-break space (U+00A0)");
+        assertThat(warnings).singleElement().asString().contains("the run command contains a no-break space (U+00A0)");
     }
 
     @ParameterizedTest
@@ -184,10 +184,10 @@ final class HookTest {
                 "'*.{pem,key}'|write \"*.pem\", \"*.key\"",
                 "'./nginx/'|write \"/nginx/\"",
                 "'nginx\\sites'|write \"nginx/sites\"",
-                "'../nginx/'|cannot have ..",
+                "'../nginx/'|cannot contain ..",
                 "'/'|not a valid pattern",
                 "'#nginx'|a comment",
-                "'/.lockstepignore'|leave paths out",
+                "'/.lockstepignore'|omit the paths setting",
                 "'!/tmp/'|only exceptions"
             })
     void pathsThatCannotMatchAreReported(String paths, String advice) throws Exception {
@@ -196,7 +196,7 @@ final class HookTest {
     }
 
     @Test
-    void usualPathsAreNotReported() throws Exception {
+    void validPathPatternsCauseNoWarning() throws Exception {
         var _ = read(
                 file("[a]\nrun = \"true\"\npaths = ['/My Documents/', '*.pem', '!/tmp/', '/a/**/b', '/nginx/\u00a0']"));
         assertThat(warnings).isEmpty();

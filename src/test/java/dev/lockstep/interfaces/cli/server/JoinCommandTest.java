@@ -17,9 +17,9 @@ final class JoinCommandTest {
                 Responses.Roster.class);
     }
 
-    /// The member list of a node that catches up still has the server that it replaces.
+    /// While a node is catching up, its member list still contains the server that the node replaces.
     @Test
-    void theFormerServerOfThisNameDoesNotCount() {
+    void replacedServerWithTheSameNameIsNotMistakenForThisNode() {
         assertThat(JoinCommand.isVoter(members("11aa", true), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), false), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), true), SELF)).isTrue();

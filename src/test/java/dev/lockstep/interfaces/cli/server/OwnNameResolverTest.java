@@ -8,9 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class OwnNameResolverTest {
-    /// Asked for the name of an address that has none, Java waits for a reverse lookup. `toString` makes none.
+    /// If an address has no host name attached, asking for its name makes Java wait for a reverse DNS lookup. The
+    /// test uses `toString`, which never makes a lookup.
     @Test
-    void addressHasTheMachinesNameAlsoWithoutDns() throws Exception {
+    void fallbackAddressCarriesTheHostNameWhenDnsFails() throws Exception {
         List<InetAddress> found = OwnNameResolver.promptly("web1", () -> {
             throw new UnknownHostException("web1");
         });

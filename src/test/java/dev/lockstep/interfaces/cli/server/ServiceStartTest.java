@@ -10,7 +10,7 @@ final class ServiceStartTest {
     private final ServiceStart start = new ServiceStart(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
-    void startLastsWhileTheNodeCatchesUp() {
+    void serviceStartWaitsWhileTheNodeCatchesUp() {
         seconds = 3600;
         assertThat(start.isOver(false, true)).isFalse();
         seconds += 2;
@@ -20,7 +20,7 @@ final class ServiceStartTest {
     }
 
     @Test
-    void startDoesNotWaitForAMissingMajority() {
+    void serviceCountsAsStartedAfterTenSecondsWithoutAMajority() {
         seconds = 9;
         assertThat(start.isOver(false, false)).isFalse();
         seconds = 10;

@@ -32,18 +32,18 @@ final class StateLogTest {
     }
 
     @Test
-    void lostMajorityIsOneLineAndItsReturnAnother() {
+    void lossAndReturnOfTheMajorityAreEachLoggedOnce() {
         for (boolean hasMajority : new boolean[] {true, false, false, false, false, true, true}) {
             states.see(hasMajority, null);
         }
         assertThat(lines())
                 .containsExactly(
-                        "no majority of the nodes answers: changes wait",
-                        "a majority of the nodes answers again: changes go on");
+                        "no majority of the nodes answers: changes cannot be committed",
+                        "a majority of the nodes answers again: changes can be committed");
     }
 
     @Test
-    void electionIsNoNews() {
+    void briefLossOfMajorityDuringAnElectionIsNotLogged() {
         for (boolean hasMajority : new boolean[] {true, false, true, false, true}) {
             states.see(hasMajority, null);
         }
@@ -51,10 +51,10 @@ final class StateLogTest {
     }
 
     @Test
-    void haltedDeletionsAreOneLine() {
+    void haltAndResumptionOfDeletionsAreEachLoggedOnce() {
         states.see(true, "120 entries are missing");
         states.see(true, "121 entries are missing");
         states.see(true, null);
-        assertThat(lines()).containsExactly("deletions are halted", "deletions go on");
+        assertThat(lines()).containsExactly("deletions are halted", "deletions have resumed");
     }
 }
