@@ -1,4 +1,5 @@
-/// Values, protocol messages and background loops, which all other layers use.
+/// The lowest layer: value types, protocol messages, background loops and fail points, which all other layers
+/// use.
 @NullMarked
 package dev.lockstep.base;
 

@@ -1,4 +1,5 @@
-/// The files of this machine: the folder, the folder index, stored file contents and the state directory.
+/// The layer that manages this machine's files: the folder, the folder index, stored file contents and the state
+/// directory.
 @NullMarked
 package dev.lockstep.disk;
 

@@ -12,18 +12,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The fail points. `-Dlockstep.failpoints=staging.written=panic,...` gives them actions at the start:
+/// The named points in the code at which a test can inject a fault. The system property
+/// `-Dlockstep.failpoints=staging.written=panic,...` assigns an action to each point at startup:
 ///
 /// | action | effect when the point is reached |
 /// |---|---|
-/// | `panic` | the process ends at once, as by SIGKILL |
-/// | `panic:N` | the same, but at the N-th time |
-/// | `panic-if:DIRECTORY` | the same, but only while the directory has a file with the name of the point |
-/// | `sleep:N` | the thread waits for N milliseconds, each time |
-/// | `error` | an `IOException`, each time, if the point can throw one |
-/// | `defect` | an `IllegalStateException`, each time |
+/// | `panic` | the process exits immediately, as if killed by SIGKILL |
+/// | `panic:N` | like `panic`, but only when the point is reached for the N-th time |
+/// | `panic-if:DIRECTORY` | like `panic`, but only while the directory contains a file named after the point |
+/// | `sleep:N` | the thread sleeps for N milliseconds, each time |
+/// | `error` | throws an `IOException`, each time, if the point is able to throw |
+/// | `defect` | throws an `IllegalStateException`, each time |
 ///
-/// `CrashIT` kills a node at every one of them, and `EraseIT` at those of an erasure. Thread-safe.
+/// `EraseIT` kills a node at the fail points that belong to an erasure, and `CrashIT` at the others. Thread-safe.
 public enum FailPoint {
     INCARNATION_COUNTED,
     RUN_RECORDED,
@@ -78,7 +79,9 @@ public enum FailPoint {
 
     private static volatile @Nullable Consumer<FailPoint> observer;
 
-    /// @param all receives each point that a thread reaches, on that thread; null to end this
+    /// Registers an observer for all fail points.
+    ///
+    /// @param all called with each point that a thread reaches, on that thread; null removes the observer
     public static void observe(@Nullable Consumer<FailPoint> all) {
         observer = all;
     }
@@ -117,19 +120,19 @@ public enum FailPoint {
         };
     }
 
-    /// Marks a point that can throw.
+    /// Runs the action of this point. Use this method where the caller can handle an `IOException`.
     public void reach() throws IOException {
         if (act()) {
             throw new IOException("fail point " + this);
         }
     }
 
-    /// Marks a point that cannot throw: `error` has no effect there.
+    /// Runs the action of this point where no `IOException` can be thrown. The action `error` has no effect here.
     public void pass() {
         boolean _ = act();
     }
 
-    /// @return whether to throw
+    /// Runs the configured action, and returns whether the caller has to throw an `IOException`.
     private boolean act() {
         Consumer<FailPoint> all = observer;
         if (all != null) {
@@ -159,7 +162,7 @@ public enum FailPoint {
                 };
     }
 
-    /// As in the property, such as `staging.written`.
+    /// Returns the name as it is written in the system property, such as `staging.written`.
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '.');

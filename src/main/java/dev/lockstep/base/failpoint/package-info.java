@@ -1,5 +1,5 @@
-/// Named points at which a test can kill, delay or fail the process. In: the system property `lockstep.failpoints`;
-/// without it they do nothing.
+/// Named points at which a test can kill the process, delay it, or make an operation fail. The system property
+/// `lockstep.failpoints` configures the points. Without that property they do nothing.
 @NullMarked
 package dev.lockstep.base.failpoint;
 

@@ -9,13 +9,14 @@ import java.util.regex.Pattern;
 /// @param port 0 to 65535; 0 lets the system choose
 public record Address(String host, int port) {
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]+");
-    /// The parts of a URL before and after the address.
+    /// Matches the parts of a URL around the address: the scheme and the path.
     private static final Pattern BESIDE = Pattern.compile("^[A-Za-z][A-Za-z0-9+.-]*://|/.*$");
-    /// A port or a host alone. The last group of an IPv6 address is no port.
+    /// Matches a port without a host, or a host without a port. The last group of an IPv6 address is not a port.
     private static final Pattern HALF = Pattern.compile(":?(?<port>\\d{1,5})|(?<host>[A-Za-z0-9._-]+"
             + "|[0-9A-Fa-f:]*::[0-9A-Fa-f]{0,4}|([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}):?");
 
-    /// @throws IllegalArgumentException if the host is empty or cannot be one, or the port is out of range
+    /// @throws IllegalArgumentException if the host is empty or has invalid characters, or the port is out of
+    ///     range
     public Address {
         if (!HOST.matcher(host).matches() || port < 0 || port > 65535) {
             throw new IllegalArgumentException("not an address (host:port): " + host + ":" + port);
@@ -39,8 +40,8 @@ public record Address(String host, int port) {
 
     /// Parses an address that a user typed.
     ///
-    /// @param example completes a lone host or port in the message
-    /// @throws IllegalArgumentException if the text is malformed; the message shows the right form
+    /// @param example supplies the missing host or port for the suggestion in the error message
+    /// @throws IllegalArgumentException if the text is malformed; the message shows the correct form
     public static Address typed(String text, Address example) {
         String typed = text.strip();
         String whole = BESIDE.matcher(typed).replaceAll("");

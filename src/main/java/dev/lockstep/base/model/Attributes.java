@@ -2,16 +2,16 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The replicated metadata of an entry.
+/// The replicated metadata of a file, directory or symlink.
 ///
-/// @param mode permission bits, 0 to 0777; 0777 for symlinks. A directory also has [#DIRECTORY_BITS] in a cluster
-///     that replicates owners by number. Set-user-id is never replicated
-/// @param mtimeNanos modification time, nanoseconds since 1970, may be negative; 0 for directories
-/// @param owner user name, or a number like `+1001`; if empty, each node chooses the owner
-/// @param group like `owner`; access control lists may follow the name
+/// @param mode the permission bits, 0 to 0777, and always 0777 for symlinks. In a cluster that replicates owners
+///     by number, a directory can also have [#DIRECTORY_BITS]. The setuid bit is never replicated
+/// @param mtimeNanos the modification time in nanoseconds since 1970, which may be negative; 0 for directories
+/// @param owner a user name, or a numeric id such as `+1001`; if empty, each node chooses the owner
+/// @param group a group name or id, in the same form as `owner`; access control lists may follow the name
 public record Attributes(int mode, long mtimeNanos, String owner, String group) {
     public static final int MODE_MASK = 0777;
-    /// Set-group-id and sticky.
+    /// The setgid and sticky bits.
     public static final int DIRECTORY_BITS = 03000;
 
     private static final int NAME_CHARS_MAX = 255;
@@ -25,7 +25,7 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         }
     }
 
-    /// Each node chooses owner and group.
+    /// Creates attributes without an owner and a group, so that each node chooses them itself.
     public Attributes(int mode, long mtimeNanos) {
         this(mode, mtimeNanos, "", "");
     }
@@ -38,12 +38,12 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         return mode & DIRECTORY_BITS;
     }
 
-    /// These attributes with other [#DIRECTORY_BITS].
+    /// Returns a copy in which the setgid and sticky bits ([#DIRECTORY_BITS]) are replaced by `bits`.
     public Attributes withDirectoryBits(int bits) {
         return bits == directoryBits() ? this : new Attributes((mode & MODE_MASK) | bits, mtimeNanos, owner, group);
     }
 
-    /// Applies the difference between two others to these attributes.
+    /// Returns a copy in which every field that differs between `before` and `now` has its value from `now`.
     public Attributes changed(Attributes before, Attributes now) {
         return new Attributes(
                 now.mode() == before.mode() ? mode : now.mode(),
@@ -61,7 +61,7 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         return isName;
     }
 
-    /// Written by hand for speed, see the package.
+    /// Written by hand because the generated method is slow. The package description explains why.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Attributes that

@@ -5,22 +5,22 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/// Which build this program is, as the build wrote it into `build.properties`.
+/// The version and Git commit of this program, which the build writes into `build.properties`.
 public final class Build {
     private static final Properties WRITTEN = read();
 
     public static final String VERSION = WRITTEN.getProperty("version", "(not packaged)");
 
-    /// The first digits of its commit, with `-dirty` if the sources differed from that; empty if unknown.
+    /// The abbreviated Git commit hash, followed by `-dirty` if there were uncommitted changes. Empty if unknown.
     public static final String COMMIT = WRITTEN.getProperty("commit", "");
 
     public static final String TEXT = text(VERSION, COMMIT);
 
     private Build() {}
 
-    /// A build as it is shown to people.
+    /// Formats a version and its Git commit for display.
     ///
-    /// @param commit empty if unknown
+    /// @param commit the commit hash, or an empty string if it is unknown
     public static String text(String version, String commit) {
         return commit.isEmpty() ? version : version + " (" + commit + ")";
     }

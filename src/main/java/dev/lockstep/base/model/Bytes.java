@@ -11,10 +11,11 @@ public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] array;
-    /// 0 until [#hashCode()] is called.
+    /// The cached hash code, or 0 before the first call of [#hashCode()].
     private int hash;
 
-    /// Null until [Digest#of] is called: a small file passes several stages that each need it.
+    /// The cached digest, or null before the first call of [Digest#of]. It is cached because a small file passes
+    /// through several stages that each need its digest.
     @Nullable
     Digest digest;
 
@@ -49,7 +50,7 @@ public final class Bytes implements Comparable<Bytes> {
         return array.clone();
     }
 
-    /// The array itself, not a copy. The caller must not write to it.
+    /// Returns the backing array without copying it. The caller must not modify the array.
     public byte[] unsafeArray() {
         return array;
     }
@@ -76,8 +77,8 @@ public final class Bytes implements Comparable<Bytes> {
         return other instanceof Bytes bytes && Arrays.equals(array, bytes.array);
     }
 
-    /// FNV-1a. [Arrays#hashCode(byte[])] gives many keys the same hash if two adjacent bytes differ, as in inode
-    /// numbers.
+    /// Computes an FNV-1a hash. [Arrays#hashCode(byte[])] produces many collisions among keys that differ in two
+    /// adjacent bytes, as inode numbers do.
     @Override
     public int hashCode() {
         if (hash == 0) {

@@ -6,21 +6,23 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A difference between folder and catalog: found by a scan, sent in a proposal.
+/// A difference between the folder and the catalog. A scan finds the change, and a proposal submits it to the
+/// cluster.
 public sealed interface Change {
-    /// The change itself, or the first one in a [Conditional].
+    /// Returns the first nested change if this is a [Conditional], and this change otherwise.
     default Change first() {
         return this instanceof Conditional(var _, List<Change> changes) ? changes.getFirst() : this;
     }
 
-    /// Changes nothing: the root has no entry.
+    /// Returns a change that has no effect. It sets no attributes on the root, which has no entry in the catalog.
     static Change nothing() {
         return new SetAttributes(
                 EntryId.ROOT, OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// The nearest change that members can read which know no marks. It loses nothing: a generated file gets a conflict
-    /// copy then, and a grown one is replaced whole.
+    /// Returns the closest equivalent of this change for members whose release does not support `Mark`. No data
+    /// is lost: a generated file gets a conflict copy if it conflicts, and a file that was appended to is
+    /// replaced in full.
     default Change withoutMarks() {
         return switch (this) {
             case Put put -> new Put(put.entryPath(), put.entry(), put.base(), put.content(), put.attributes());
@@ -32,10 +34,10 @@ public sealed interface Change {
         };
     }
 
-    /// Edits a known entry, or creates one.
+    /// Edits an existing entry, or creates a new entry.
     ///
-    /// @param entry the edited entry; empty for a creation
-    /// @param base the revision that this folder held; [Revision#NONE] for a creation
+    /// @param entry the edited entry; empty for a new entry
+    /// @param base the revision that this node's folder had before the edit; [Revision#NONE] for a new entry
     record Put(
             EntryPath entryPath,
             Optional<EntryId> entry,
@@ -54,20 +56,23 @@ public sealed interface Change {
         }
     }
 
-    /// A fact about the file of a [Put] that only its own node can observe.
+    /// A fact about the file of a [Put] that only the proposing node can observe.
     enum Mark {
-        /// It is the file that held the base, and programs have only added to its end.
+        /// The file is the same inode that held the base revision, and programs have only appended to it.
         GROWN,
-        /// A program had it open for writing when it was read.
+        /// A program had the file open for writing when the node read it.
         UNFINISHED,
-        /// No person has made it. If it loses a conflict, it gets a line in the history instead of a conflict copy.
+        /// A program generated the file. If the file loses a conflict, it is recorded in the history and gets no
+        /// conflict copy.
         GENERATED
     }
 
-    /// The writer of a revision with [Mark#UNFINISHED] has closed the file, and added nothing.
+    /// Reports that the program that was writing a [Mark#UNFINISHED] revision has closed the file without adding
+    /// more data.
     record Finish(EntryId entry, Revision revision) implements Change {}
 
-    /// A version that its node has undone. It gets a line in the history of its name, and changes no entry.
+    /// A local version of a file that its node has reverted. The version is recorded in the history of its path,
+    /// and no entry changes.
     record Undone(EntryPath entryPath, Content content, Attributes attributes) implements Change {
         public Undone {
             if (content.isDirectory()) {
@@ -76,7 +81,7 @@ public sealed interface Change {
         }
     }
 
-    /// Moves entries, all at once: one for a rename, several if files swapped their names.
+    /// Moves entries atomically. A rename moves one entry, and a swap of names moves several.
     record Move(List<Relocation> relocations) implements Change {
         public Move {
             relocations = List.copyOf(relocations);
@@ -88,20 +93,23 @@ public sealed interface Change {
 
     record Relocation(EntryId entry, EntryPath to) {}
 
-    /// Deletes an entry that is gone from the folder.
+    /// Deletes an entry whose file was removed from the folder.
     ///
-    /// @param entryPath where it was; if the entry has been moved meanwhile, it is not deleted
+    /// @param entryPath the path at which the file was removed; an entry that has been moved since then is not
+    ///     deleted
     record Delete(EntryId entry, Revision base, EntryPath entryPath) implements Change {}
 
-    /// Removes an ignored entry from the catalog. Every folder keeps its copy.
+    /// Removes an ignored entry from the catalog. Every node keeps its copy of the file.
     ///
-    /// @param rules content of the rules file when this was proposed; under other rules nothing happens
+    /// @param rules the content of the ignore file when the change was proposed; the change has no effect if the
+    ///     catalog has different rules
     record Release(EntryId entry, Revision base, EntryPath entryPath, Content.File rules) implements Change {
-        /// In the root of the folder.
+        /// The name of the file with the ignore rules, which is in the root of the folder.
         public static final Name RULES_FILE = Name.of(".lockstepignore");
     }
 
-    /// Makes all changes if every expectation holds when they are applied; otherwise none.
+    /// Applies all of its changes if every expectation holds at that point in the log, and none of them
+    /// otherwise.
     record Conditional(List<Expected> expected, List<Change> changes) implements Change {
         public static final int CHANGES_MAX = 8;
 
@@ -117,7 +125,8 @@ public sealed interface Change {
             }
         }
 
-        /// The same for members that cannot read [Expected#changed]: new attributes do not prevent it.
+        /// Returns a weaker condition for members that cannot read [Expected#changed]. The weaker condition still
+        /// holds if only the attributes of an entry have changed.
         public Conditional byContentOnly() {
             return new Conditional(
                     expected.stream()
@@ -138,27 +147,28 @@ public sealed interface Change {
         }
     }
 
-    /// The required state of one path.
+    /// The state that one path must have for a conditional change to be applied.
     ///
-    /// @param entry empty if the path must be free
-    /// @param revision of the content
-    /// @param changed the last change of anything, also of the attributes; empty if only the content matters
+    /// @param entry the entry that must be at the path; empty if the path must not exist
+    /// @param revision the required revision of the entry's content
+    /// @param changed the required last change of any kind, including attributes; empty if only the content
+    ///     matters
     record Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision, Optional<Revision> changed) {
         public Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision) {
             this(entryPath, entry, revision, Optional.empty());
         }
     }
 
-    /// Changes attributes but not the content. Unchanged attributes are empty.
+    /// Changes the attributes of an entry but not its content. The fields of unchanged attributes are empty.
     record SetAttributes(
             EntryId entry, OptionalInt mode, OptionalLong mtimeNanos, Optional<String> owner, Optional<String> group)
             implements Change {
         public SetAttributes {
-            // Validates the values.
+            // The constructor of Attributes throws if a value is invalid.
             var _ = new Attributes(mode.orElse(0), 0, owner.orElse(""), group.orElse(""));
         }
 
-        /// The difference between two states of an entry.
+        /// Returns the change that turns the attributes `before` into the attributes `now`.
         public static SetAttributes between(EntryId entry, Attributes before, Attributes now) {
             return new SetAttributes(
                     entry,
@@ -168,7 +178,7 @@ public sealed interface Change {
                     Optional.of(now.group()).filter(name -> !name.equals(before.group())));
         }
 
-        /// The attributes after this change.
+        /// Returns the result of applying this change to the attributes `before`.
         public Attributes on(Attributes before) {
             return new Attributes(
                     mode.orElse(before.mode()),

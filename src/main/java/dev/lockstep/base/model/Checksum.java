@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
-/// A checksum of 64 bits over several values, made of two CRCs. It distinguishes values that nobody has forged, at a
-/// fraction of the cost of a [Digest]. For one thread.
+/// A 64-bit checksum over several values, made of two CRCs. It is much cheaper than a [Digest], but it does not
+/// protect against deliberate collisions. Not thread-safe.
 public final class Checksum {
     private final CRC32 upper = new CRC32();
     private final CRC32C lower = new CRC32C();
@@ -32,7 +32,7 @@ public final class Checksum {
         return this;
     }
 
-    /// @return never 0
+    /// Returns the checksum, which is never 0.
     public long value() {
         long value = upper.getValue() << Integer.SIZE | lower.getValue();
         return value == 0 ? 1 : value;

@@ -1,7 +1,7 @@
 package dev.lockstep.base.model;
 
-/// The origin of a conflict copy.
+/// Describes the conflict that produced a conflict copy.
 ///
-/// @param file the entry that has kept the name
-/// @param base the revision that the conflicting change was based on
+/// @param file the entry that won the conflict and kept its name
+/// @param base the revision that the losing change was based on
 public record ConflictCause(EntryId file, Revision base) {}

@@ -2,11 +2,11 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The kind of an entry, with its content.
+/// The type of an entry (file, directory or symlink), together with the data that identifies its content.
 public sealed interface Content {
     /// A regular file.
     ///
-    /// @param digest of the whole content
+    /// @param digest the digest of the whole file content
     record File(Digest digest, long sizeBytes) implements Content {
         public File {
             if (sizeBytes < 0) {
@@ -14,7 +14,7 @@ public sealed interface Content {
             }
         }
 
-        /// Written by hand for speed, see the package.
+        /// Written by hand because the generated method is slow. The package description explains why.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof File that && sizeBytes == that.sizeBytes && digest.equals(that.digest);
@@ -26,19 +26,20 @@ public sealed interface Content {
         }
     }
 
-    /// A directory. Its children are entries of their own.
+    /// A directory. Its children are separate entries.
     record Directory() implements Content {}
 
-    /// A symbolic link, replicated as a link and never followed.
+    /// A symbolic link, which is replicated as a link and never followed.
     ///
-    /// @param target as it is stored in the link, 1 to 4095 bytes
+    /// @param target the target exactly as the link stores it, 1 to 4095 bytes
     record Symlink(Bytes target) implements Content {}
 
     default boolean isDirectory() {
         return this instanceof Directory;
     }
 
-    /// Bytes that travel in the log with a change to this content.
+    /// Returns the number of content bytes that a change carries in the log: the size of a small file, and 0
+    /// otherwise.
     default int inlineBytes() {
         return this instanceof File(Digest _, long sizeBytes) && sizeBytes <= Limits.INLINE_BYTES_MAX
                 ? (int) sizeBytes

@@ -4,9 +4,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
-/// The identity hash of a content: one byte that names the algorithm, then its value.
+/// The cryptographic hash that identifies the content of a file.
 ///
-/// @param bytes tag and value; tag 1 is SHA-256 with 32 bytes
+/// @param bytes one byte that identifies the algorithm, followed by the hash value; algorithm 1 is SHA-256, whose
+///     value has 32 bytes
 public record Digest(Bytes bytes) implements Comparable<Digest> {
     private static final byte SHA_256 = 1;
     private static final int SHA_256_BYTES = 32;
@@ -30,12 +31,13 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         return known;
     }
 
-    /// A new digester for [#finish]. Cloning one takes a tenth of the time of looking up its provider.
+    /// Returns a new digester, whose result [#finish] converts. The digester is cloned, which is ten times as
+    /// fast as looking up its provider.
     public static MessageDigest digester() {
         return continuing(FRESH);
     }
 
-    /// A digester that continues where another one is, and leaves that unchanged.
+    /// Returns a copy of a digester with the data that was hashed so far. The original is not modified.
     public static MessageDigest continuing(MessageDigest digester) {
         try {
             return (MessageDigest) digester.clone();
@@ -60,14 +62,15 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         return new Digest(Bytes.wrap(tagged));
     }
 
-    /// Parses [#toString()].
+    /// Parses the hexadecimal form that [#toString()] returns.
     ///
-    /// @throws IllegalArgumentException if the text is no digest
+    /// @throws IllegalArgumentException if the text is not a digest
     public static Digest parse(String hex) {
         return new Digest(Bytes.wrap(java.util.HexFormat.of().parseHex(hex)));
     }
 
-    /// The first 64 bits of the value, as a compact key for large sets. The first byte names the algorithm.
+    /// Returns the first 64 bits of the hash value, as a compact key for large sets. The algorithm byte is
+    /// skipped.
     public long shortKey() {
         return bytes.buffer().getLong(1);
     }
@@ -82,7 +85,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         return bytes.toString();
     }
 
-    /// Written by hand for speed, see the package.
+    /// Written by hand because the generated method is slow. The package description explains why.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && bytes.equals(that.bytes);

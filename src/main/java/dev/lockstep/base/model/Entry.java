@@ -1,9 +1,9 @@
 package dev.lockstep.base.model;
 
-/// One path's record in the catalog. The root has none.
+/// The catalog's record of one file, directory or symlink. The root directory has no entry.
 ///
-/// @param revision the commit that created the entry or last changed its content: the base of the next edit
-/// @param changed the commit that last changed anything of it: content, attributes or place
+/// @param revision the commit that created the entry or last changed its content; the next edit is based on it
+/// @param changed the commit that last changed the entry in any way: its content, its attributes or its path
 /// @param isConflictCopy whether the entry was created or renamed because it lost a conflict
 public record Entry(
         EntryId id,

@@ -2,9 +2,10 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The identity of an entry: given by the catalog at creation, kept through every rename, never reused.
+/// Identifies an entry. The catalog assigns the id when it creates the entry. The id survives renames and is
+/// never reused.
 ///
-/// @param value 0 for the folder's root, else 1 and up
+/// @param value 0 for the root of the folder, and 1 or more for all entries
 public record EntryId(long value) implements Comparable<EntryId> {
     public static final EntryId ROOT = new EntryId(0);
 
@@ -24,7 +25,7 @@ public record EntryId(long value) implements Comparable<EntryId> {
         return Long.toString(value);
     }
 
-    /// Written by hand for speed, see the package.
+    /// Written by hand because the generated method is slow. The package description explains why.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof EntryId that && value == that.value;

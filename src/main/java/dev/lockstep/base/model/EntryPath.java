@@ -3,26 +3,27 @@ package dev.lockstep.base.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The path of an entry in the tree. Contains ids and names of the directories above it, so that they are found
-/// after a move and can be created again after a deletion.
+/// The path of an entry, with both the id and the name of each ancestor directory. The id finds a directory that
+/// has been moved, and the name allows a deleted directory to be created again.
 ///
-/// @param ancestors from the directory below the root down to the parent
+/// @param ancestors the directories from the top-level directory down to the parent, without the root
 public record EntryPath(List<Ancestor> ancestors, Name name) {
     public EntryPath {
         ancestors = List.copyOf(ancestors);
     }
 
-    /// One directory above the entry.
+    /// One ancestor directory of the entry.
     ///
-    /// @param id [EntryId#ROOT] while the directory's creation is not committed
-    /// @param name when it was observed
+    /// @param id the entry of the directory, or [EntryId#ROOT] if its creation is not committed yet
+    /// @param name the name that the directory had when the entry was scanned
     public record Ancestor(EntryId id, Name name) {
         public boolean isKnown() {
             return !id.equals(EntryId.ROOT);
         }
     }
 
-    /// Finds the directories by their names alone, so it does not follow one that is renamed later.
+    /// Returns a path that identifies its directories by name only. It does not follow a directory that is
+    /// renamed later.
     public static EntryPath byNames(RelativePath path) {
         return new EntryPath(
                 path.parent().names().stream()
@@ -31,7 +32,7 @@ public record EntryPath(List<Ancestor> ancestors, Name name) {
                 path.name());
     }
 
-    /// The path when the entry was observed.
+    /// Returns the path that the entry had when it was scanned.
     public RelativePath path() {
         List<Name> names = new ArrayList<>(ancestors.size() + 1);
         for (Ancestor step : ancestors) {

@@ -7,8 +7,8 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/// Names as printable text. `\xNN` replaces bytes that are not UTF-8, control characters, and the backslash
-/// itself, so that different names have different texts.
+/// Converts file names to printable text. Invalid UTF-8 bytes, control characters and the backslash are written
+/// as `\xNN`, so that different names always produce different text.
 public final class Escaped {
     private Escaped() {}
 
@@ -16,7 +16,8 @@ public final class Escaped {
         return isPlain(bytes) ? new String(bytes.unsafeArray(), StandardCharsets.ISO_8859_1) : decoded(bytes);
     }
 
-    /// Printable ASCII without a backslash, as most names are. A search converts every name of the folder.
+    /// Checks for printable ASCII without a backslash, which most names are. This fast path matters because a
+    /// search converts every name in the folder.
     private static boolean isPlain(Bytes bytes) {
         for (byte one : bytes.unsafeArray()) {
             if (one < ' ' || one > '~' || one == '\\') {
@@ -44,7 +45,7 @@ public final class Escaped {
         return out.toString();
     }
 
-    /// The inverse of [#of]. Also accepts text that a user typed.
+    /// Converts escaped text back to bytes, as the inverse of [#of]. Also accepts text that a user typed.
     public static Bytes parse(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int at = 0;
@@ -62,7 +63,8 @@ public final class Escaped {
         return Bytes.wrap(bytes.toByteArray());
     }
 
-    /// @return the byte that `\xNN` at this index encodes, or -1
+    /// Returns the byte that an escape sequence `\xNN` at this index encodes, or -1 if no escape sequence starts
+    /// here.
     private static int escaped(String text, int at) {
         if (at + 4 > text.length() || text.charAt(at) != '\\' || text.charAt(at + 1) != 'x') {
             return -1;

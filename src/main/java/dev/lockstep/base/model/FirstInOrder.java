@@ -4,13 +4,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Selects the first elements in an order from any number of them (top-k), in memory for those alone. One thread.
+/// Selects the `limit` smallest of any number of elements (top-k), and keeps only those elements in memory. Not
+/// thread-safe.
 public final class FirstInOrder<T> {
     private final Comparator<? super T> order;
     private final int limit;
     private final PriorityQueue<T> lastOnTop;
 
-    /// @param limit at least 1
+    /// @param limit the number of elements to select, at least 1
     public FirstInOrder(Comparator<? super T> order, int limit) {
         this.order = order;
         this.limit = limit;

@@ -2,49 +2,55 @@ package dev.lockstep.base.model;
 
 import java.util.List;
 
-/// The bounds that a change passes between a program's write and the folders of the other nodes, from the inside to
-/// the outside: a name in a path, a path in a change, changes and small contents in a proposal, a proposal in a
-/// command, a command in an entry of the log, entries in a message.
+/// The size limits that apply to a change on its way from one node's folder to the other nodes. The limited items
+/// are nested: a name is part of a path, and a path is part of a change. Changes and small files form a proposal.
+/// A proposal is encoded as a command, a command becomes a log entry, and log entries are sent in a message.
 ///
-/// Each has to fit into the next one. [#TABLE] has these pairs, and a test compares them: a bound that is larger
-/// than the next one makes changes that can never be agreed on.
+/// Each item has to fit into the item that contains it, or some changes could never be committed. [#TABLE] lists
+/// these pairs of limits, and a test checks them.
 public final class Limits {
-    /// Of a path that programs can use as a whole. Longer ones are replicated, too; then fewer changes fit together.
+    /// The maximum length of a path that programs can pass to a system call. Longer paths are also replicated,
+    /// but fewer of their changes fit into one proposal.
     public static final int PATH_BYTES_MAX = 4095;
 
-    /// Of the [RelativePath#weight] of the paths in one list, which ends early then: 10,000 usual paths have less.
+    /// The maximum total [RelativePath#weight] of the paths in one result list. A list is truncated at this
+    /// limit, which 10,000 typical paths do not reach.
     public static final int LIST_WEIGHT_MAX = 12 << 20;
 
     /// The maximum number of entries that a node lists when it cannot write them to its folder.
     public static final int REFUSALS_MAX = 100;
 
-    /// Files up to this size travel in the log; the contents of larger ones travel beside it.
+    /// The maximum size of a file whose content is stored in the log. Larger files are transferred separately.
     public static final int INLINE_BYTES_MAX = 32 << 10;
-    /// Of the contents in one proposal.
+    /// The maximum total size of the file contents in one proposal.
     public static final int PROPOSAL_CONTENT_BYTES_MAX = 512 << 10;
-    /// Of names in one change that moves or deletes many entries.
+    /// The maximum number of path components in one change that moves or deletes many entries.
     public static final int CHANGE_NAMES_MAX = 3800;
 
-    /// Of a command that is proposed to the log. Released builds cannot read an entry of the log again whose
-    /// size is within 8 bytes of 1 MiB, and take no larger ones.
+    /// The maximum size of a command that is proposed to the log. Released versions reject log entries larger
+    /// than 1 MiB, and cannot read back an entry whose size is within 8 bytes of 1 MiB.
     public static final int COMMAND_BYTES_MAX = (1 << 20) - 1024;
-    /// Of an entry of the log: the command, its term and index, and who proposed it. Entries that a released build
-    /// has written must fit, too.
+    /// The maximum size of a log entry, which holds the command, its term, its index and its proposer. Entries
+    /// that a released version has written must also fit.
     public static final int LOG_ENTRY_BYTES_MAX = (1 << 20) + 1024;
-    /// Of the buffer through which entries are written to the log, each with its size and a checksum.
+    /// The size of the log's write buffer. Each entry in the buffer also needs space for its length and a
+    /// checksum.
     public static final int LOG_BUFFER_BYTES_MAX = 2 << 20;
-    /// Of entries that wait for the log's disk or for a majority.
+    /// The maximum total size of the log entries that are waiting to be written to disk or confirmed by a
+    /// majority.
     public static final int LOG_QUEUE_BYTES_MAX = 8 << 20;
 
-    /// Of a request or an answer in a call between nodes.
+    /// The maximum size of a request or a response in a call between nodes.
     public static final int CALL_BYTES_MAX = 4 << 20;
-    /// Of a message that carries entries of the log, or a call.
+    /// The maximum size of a network message that carries log entries or a call.
     public static final int MESSAGE_BYTES_MAX = 8 << 20;
 
     private static final int KIBIBYTE = 1 << 10;
 
-    /// @param inner has to fit into `outer`
-    /// @param spareBytes of `outer` that are needed for other things
+    /// Two limits, of which the inner limit has to fit into the outer limit.
+    ///
+    /// @param inner describes the item that has to fit into `outer`
+    /// @param spareBytes the bytes of `outer` that are reserved for overhead
     record Pair(String inner, long innerBytes, String outer, long outerBytes, int spareBytes) {}
 
     static final List<Pair> TABLE = List.of(

@@ -5,12 +5,12 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// The name of an entry in its directory: 1 to 255 bytes, as the file system stores them, without an encoding or
-/// normalisation.
+/// The name of an entry within its directory. A name consists of 1 to 255 bytes, exactly as the file system
+/// stores them. No encoding is assumed, and no Unicode normalization is applied.
 public record Name(Bytes bytes) implements Comparable<Name> {
     public static final int BYTES_MAX = 255;
 
-    /// @throws IllegalArgumentException if Linux would not take the name, or it is `.` or `..`
+    /// @throws IllegalArgumentException if the name is not valid on Linux, or is `.` or `..`
     public Name {
         if (!isValid(bytes)) {
             throw new IllegalArgumentException("not a file name: " + Escaped.of(bytes));
@@ -46,7 +46,7 @@ public record Name(Bytes bytes) implements Comparable<Name> {
         }
     }
 
-    /// Written by hand for speed: each edit compares many names.
+    /// Written by hand because the generated method is slow, and each edit compares many names.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Name name && bytes.equals(name.bytes);
@@ -62,7 +62,7 @@ public record Name(Bytes bytes) implements Comparable<Name> {
         return bytes.compareTo(other.bytes);
     }
 
-    /// See [Escaped].
+    /// Returns the name as printable text, in the form that [Escaped] describes.
     @Override
     public String toString() {
         return Escaped.of(bytes);

@@ -5,20 +5,20 @@ import java.util.regex.Pattern;
 
 /// The name of a node, chosen by the administrator.
 ///
-/// @param value 1 to 63 of `a-z 0-9 . _ -`, beginning with a letter or digit
+/// @param value 1 to 63 characters from `a-z 0-9 . _ -`, beginning with a letter or digit
 public record NodeId(String value) implements Comparable<NodeId> {
     private static final Pattern FORM = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");
 
-    /// @throws IllegalArgumentException if the value has another form
+    /// @throws IllegalArgumentException if the value is not a valid node name
     public NodeId {
         if (!FORM.matcher(value).matches()) {
             throw new IllegalArgumentException("not a node id (1 to 63 of a-z 0-9 . _ -): " + value);
         }
     }
 
-    /// Parses a name that a user typed; upper case is accepted.
+    /// Parses a node name that a user typed. Upper case is converted to lower case.
     ///
-    /// @throws IllegalArgumentException if the text is malformed; the message shows the right form
+    /// @throws IllegalArgumentException if the text is malformed; the message shows the correct form
     public static NodeId typed(String text) {
         String name = text.strip().toLowerCase(Locale.ROOT);
         if (!FORM.matcher(name).matches()) {

@@ -1,4 +1,4 @@
 package dev.lockstep.base.model;
 
-/// A path that is not replicated or not materialized, and the reason.
+/// A path that cannot be replicated or cannot be written to the folder, together with the reason.
 public record Problem(RelativePath path, String reason) {}

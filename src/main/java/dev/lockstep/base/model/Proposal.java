@@ -2,14 +2,14 @@ package dev.lockstep.base.model;
 
 import java.util.List;
 
-/// Changes proposed to the cluster as one entry of the log. Each change has its own base and its own outcome, in
-/// order.
+/// Changes that are proposed to the cluster as one log entry. The changes are applied in order, and each has its
+/// own base revision and its own outcome.
 ///
-/// @param changes 1 to [#CHANGES_MAX]
-/// @param contents of small files in the changes, each content once
-/// @param clockMillis the proposer's clock, milliseconds since 1970, or 0; displayed, never used for a decision
-/// @param person who asked for the changes through the API, or empty; displayed, never used for a decision
-/// @param opensSession whether it is the first one of a session that other members may revoke
+/// @param changes between 1 and [#CHANGES_MAX] changes
+/// @param contents the contents of the small files in the changes, without duplicates
+/// @param clockMillis the proposer's clock in milliseconds since 1970, or 0 if unknown; used for display only
+/// @param person the user who requested the changes through the API, or empty; used for display only
+/// @param opensSession whether this proposal opens a session that other members may revoke
 public record Proposal(
         OperationId operation,
         List<Change> changes,
@@ -18,9 +18,9 @@ public record Proposal(
         String person,
         boolean opensSession) {
     public static final int CHANGES_MAX = 256;
-    /// So many changes fit into one proposal whichever builds the members run, unless their paths are very long.
+    /// The number of changes per proposal that every release supports, unless the paths are very long.
     public static final int GROUP_MAX = 64;
-    /// A longer name of a person counts as unknown.
+    /// The maximum length of a person's name. A longer name is treated as unknown.
     public static final int PERSON_LENGTH_MAX = 255;
 
     public Proposal(OperationId operation, List<Change> changes, List<Bytes> contents) {
@@ -32,14 +32,14 @@ public record Proposal(
         this(operation, changes, contents, clockMillis, person, false);
     }
 
-    /// Asks the log for a session. The catalog grants each number once, and refuses proposals of lower ones from then
-    /// on.
+    /// Returns the proposal that opens a session. The catalog grants each session number once, and afterwards
+    /// refuses the node's proposals that have a lower number.
     public static Proposal opening(NodeId node, long incarnation, long clockMillis) {
         return new Proposal(
                 new OperationId(node, incarnation, 1), List.of(Change.nothing()), List.of(), clockMillis, "", true);
     }
 
-    /// Ends a session of another node, by taking the next number.
+    /// Returns the proposal that revokes another node's session by claiming that node's next session number.
     public static Proposal revoking(NodeId node, long incarnation) {
         return new Proposal(new OperationId(node, incarnation + 1, 1), List.of(Change.nothing()), List.of());
     }
@@ -53,7 +53,7 @@ public record Proposal(
         }
     }
 
-    /// See [Change#withoutMarks].
+    /// Returns this proposal in a form that older releases can read. See [Change#withoutMarks].
     public Proposal withoutMarks() {
         return new Proposal(
                 operation,

@@ -1,9 +1,9 @@
 package dev.lockstep.base.model;
 
-/// Identifies a proposal by its id and its bytes. The id alone repeats if a virtual machine is reverted with its
-/// memory.
+/// Identifies a proposal by its id and a checksum of its bytes. The id alone is not enough, because ids repeat
+/// after a virtual machine is restored from a snapshot that includes its memory.
 ///
-/// @param checksum of the command; [#UNKNOWN] in records that an older build has written
+/// @param checksum the checksum of the encoded command; [#UNKNOWN] in records that an older release has written
 public record Receipt(OperationId operation, long checksum) {
     public static final long UNKNOWN = 0;
 
@@ -15,7 +15,7 @@ public record Receipt(OperationId operation, long checksum) {
         return new Checksum().add(command).value();
     }
 
-    /// Whether both are of the same proposal, as far as their checksums are known.
+    /// Whether both receipts identify the same proposal. An unknown checksum matches any checksum.
     public boolean matches(Receipt other) {
         return operation.equals(other.operation)
                 && (checksum == other.checksum || checksum == UNKNOWN || other.checksum == UNKNOWN);

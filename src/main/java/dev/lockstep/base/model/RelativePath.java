@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A path inside a folder: names from the folder's root downwards. [#ROOT] is the folder itself.
+/// A path inside a folder, as a list of names starting at the folder's root. [#ROOT] is the folder itself.
 public final class RelativePath implements Comparable<RelativePath> {
     public static final RelativePath ROOT = new RelativePath(List.of());
 
     private final List<Name> names;
     private final int depth;
-    /// Null or 0 until somebody asks: every call on a file asks for both.
+    /// The parent and the hash code are computed on first use and cached, because every file operation needs
+    /// both.
     private @Nullable RelativePath parent;
 
     private int hash;
@@ -32,7 +33,9 @@ public final class RelativePath implements Comparable<RelativePath> {
         return of(Bytes.utf8(text));
     }
 
-    /// @throws IllegalArgumentException as [#of(String)]
+    /// Parses names separated by `/`, like [#of(String)].
+    ///
+    /// @throws IllegalArgumentException if a component is not a valid name
     public static RelativePath of(Bytes slashed) {
         List<Name> names = new ArrayList<>();
         int start = 0;
@@ -61,7 +64,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return depth;
     }
 
-    /// @throws IllegalStateException at the root
+    /// @throws IllegalStateException if this path is the root
     public RelativePath parent() {
         requireBelowRoot();
         RelativePath known = parent;
@@ -72,7 +75,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return known;
     }
 
-    /// @throws IllegalStateException at the root
+    /// @throws IllegalStateException if this path is the root
     public Name name() {
         requireBelowRoot();
         return names.get(depth - 1);
@@ -104,7 +107,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return hash;
     }
 
-    /// The names joined by `/`; empty for the root.
+    /// Returns the names joined by `/`, or no bytes for the root.
     public Bytes toBytes() {
         int size = Math.max(0, names.size() - 1);
         for (Name name : names) {
@@ -123,7 +126,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return Bytes.wrap(joined);
     }
 
-    /// About the bytes of heap that this path takes in an answer, as names and as text.
+    /// Estimates the heap bytes that this path occupies in a response, both as a list of names and as text.
     public int weight() {
         int weight = 0;
         for (Name name : names) {
@@ -150,7 +153,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return Integer.compare(depth(), other.depth());
     }
 
-    /// See [Escaped].
+    /// Returns the path as printable text, in the form that [Escaped] describes.
     @Override
     public String toString() {
         return Escaped.of(toBytes());

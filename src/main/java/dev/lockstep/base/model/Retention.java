@@ -2,13 +2,15 @@ package dev.lockstep.base.model;
 
 import java.time.Duration;
 
-/// Limits of a node's history. If one of them is exceeded, the contents of least worth are deleted.
+/// The limits of a node's history. When a limit is exceeded, the least valuable old versions are pruned.
 ///
-/// @param age since the content was replaced or deleted
-/// @param isAsFolder whether the largest size that the folder has had within `age` is added to `bytesMax`
-/// @param isCountAsFolder the same for its number of entries and `countMax`
+/// @param age how long an old version is kept after it was replaced or deleted
+/// @param isAsFolder whether the folder's peak size during the last `age` is added to `bytesMax`
+/// @param isCountAsFolder whether the folder's peak number of entries during the last `age` is added to
+///     `countMax`
 public record Retention(Duration age, long bytesMax, long countMax, boolean isAsFolder, boolean isCountAsFolder) {
-    /// The number of old versions that even the smallest folder may have. Tests lower both floors.
+    /// The number of old versions that even the smallest folder may keep. Tests lower this minimum and the
+    /// minimum size through system properties.
     public static final int COUNT_FLOOR = Integer.getInteger("lockstep.historyCountFloor", 100_000);
 
     private static final long BYTES_FLOOR = Long.getLong("lockstep.historyBytesFloor", 10L << 30);

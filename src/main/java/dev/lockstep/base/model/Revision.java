@@ -2,10 +2,10 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The version of an entry: the commit that last changed its content.
+/// The version of an entry, identified by the commit that last changed its content.
 ///
-/// @param logIndex log index of the commit, `>= 0`
-/// @param position index of the change in the commit, `>= 0`
+/// @param logIndex the log index of the commit, `>= 0`
+/// @param position the index of the change within the commit, `>= 0`
 public record Revision(long logIndex, int position) implements Comparable<Revision> {
     /// The base revision of a new entry.
     public static final Revision NONE = new Revision(0, 0);
@@ -36,7 +36,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
         return logIndex + "." + position;
     }
 
-    /// Written by hand for speed, see the package.
+    /// Written by hand because the generated method is slow. The package description explains why.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Revision that && logIndex == that.logIndex && position == that.position;

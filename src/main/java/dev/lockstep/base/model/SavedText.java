@@ -8,17 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files that people type, however their editor has saved them: with a byte order mark, as UTF-16 or
-/// Windows-1252, with Windows line ends, or with no-break spaces from a web page.
+/// Decodes a text file that a person has edited, regardless of how the editor saved it. The file may have a byte
+/// order mark, UTF-16 or Windows-1252 encoding, Windows line endings, or no-break spaces pasted from a web page.
 ///
-/// @param text   without a byte order mark; lines end with `\n`
-/// @param isUtf8 false if the file is not valid Unicode, so that Windows-1252 was assumed
+/// @param text the decoded text without a byte order mark, with `\n` as the line ending
+/// @param isUtf8 false if the file is not valid Unicode and was therefore decoded as Windows-1252
 public record SavedText(String text, boolean isUtf8) {
     private static final char MARK = '\ufeff';
     private static final Charset WESTERN = Charset.forName("windows-1252");
     private static final Pattern LINE_END = Pattern.compile("\\r\\n?");
     private static final Pattern NO_BREAK_SPACE = Pattern.compile("[\u00a0\u2007\u202f]");
-    /// A byte order mark is in the middle of a file that was made of two.
+    /// Matches zero-width characters. They include the byte order mark, which appears in the middle of a file
+    /// when two files are concatenated.
     private static final Pattern ZERO_WIDTH = Pattern.compile("[\u200b\u2060\ufeff]");
 
     public static SavedText of(Bytes saved) {
@@ -31,7 +32,8 @@ public record SavedText(String text, boolean isUtf8) {
                 isUtf8);
     }
 
-    /// The lines with [ordinary spaces][#withOrdinarySpaces], and without white space around them.
+    /// Returns the lines with [ordinary spaces][#withOrdinarySpaces], and without leading or trailing white
+    /// space.
     public List<String> lines() {
         return withOrdinarySpaces(text).lines().map(String::strip).toList();
     }
@@ -41,7 +43,8 @@ public record SavedText(String text, boolean isUtf8) {
         return ZERO_WIDTH.matcher(NO_BREAK_SPACE.matcher(text).replaceAll(" ")).replaceAll("");
     }
 
-    /// Names the first character that [#withOrdinarySpaces] would change, such as `a no-break space (U+00A0)`.
+    /// Describes the first character that [#withOrdinarySpaces] would change, such as
+    /// `a no-break space (U+00A0)`.
     public static Optional<String> invisibleCharacter(String text) {
         return describe("a no-break space", NO_BREAK_SPACE.matcher(text))
                 .or(() -> describe("an invisible character", ZERO_WIDTH.matcher(text)));
@@ -54,10 +57,11 @@ public record SavedText(String text, boolean isUtf8) {
                 .map(found -> "%s (U+%04X)".formatted(kind, (int) found.group().charAt(0)));
     }
 
-    /// Removes a byte order mark, and converts UTF-16 to UTF-8. All other bytes stay unchanged, for files that list
-    /// file names, which may be in any encoding.
+    /// Removes a byte order mark, and converts UTF-16 to UTF-8. All other bytes are left unchanged, because the
+    /// file may list file names in any encoding.
     ///
-    /// @param saved without the character NUL: zero bytes identify UTF-16 that has no mark
+    /// @param saved text without NUL characters, because zero bytes are used to detect UTF-16 without a byte
+    ///     order mark
     public static Bytes utf8(Bytes saved) {
         Charset wide = wide(saved);
         if (wide != null) {

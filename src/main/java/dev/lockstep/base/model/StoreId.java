@@ -2,15 +2,15 @@ package dev.lockstep.base.model;
 
 import java.util.regex.Pattern;
 
-/// The identity of a state directory, never reused: random, or the digest of the key with which its node
-/// authenticates.
+/// Identifies a state directory (a "store"), and is never reused. The id is either random, or the digest of the
+/// key with which the node authenticates.
 ///
-/// @param value 16 lower-case hexadecimal digits if random, 32 if it is the digest of a key
+/// @param value lower-case hexadecimal digits: 16 for a random id, and 32 for the digest of a key
 public record StoreId(String value) implements Comparable<StoreId> {
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}|[0-9a-f]{32}");
     private static final int KEY_DIGITS = 32;
 
-    /// @throws IllegalArgumentException if the value has another form
+    /// @throws IllegalArgumentException if the value is not 16 or 32 lower-case hexadecimal digits
     public StoreId {
         if (!FORM.matcher(value).matches()) {
             throw new IllegalArgumentException("not a store id (16 or 32 hexadecimal digits): " + value);

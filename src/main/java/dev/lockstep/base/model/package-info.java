@@ -1,8 +1,9 @@
-/// The values that every package shares, and the failure that ends a store. In: nothing. Out: records and sealed
-/// types. Touches no clock, disk, network or thread.
+/// The value types that all packages share, mostly records and sealed interfaces, and the exception for an
+/// unusable state directory. This package does not use the clock, the disk, the network or threads.
 ///
-/// Values that each file passes many times have `equals` and `hashCode` written by hand: the quick compiler runs the
-/// generated ones through chains of method handles.
+/// Values that are compared many times for each file have handwritten `equals` and `hashCode` methods. The
+/// generated methods of records are slow under the JVM's quick compiler (C1), which runs them through chains of
+/// method handles.
 @NullMarked
 package dev.lockstep.base.model;
 

@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Blocks until a future is done. Its failure is an [IOException], with the [ExecutionException] as the cause.
+/// Waits for futures. A failed future is reported as an [IOException] whose cause is the [ExecutionException].
 public final class Futures {
     private Futures() {}
 
-    /// @throws IOException if the future failed or took too long; the message gives the reason, for users
+    /// @throws IOException if the future failed or timed out; the message gives the reason in a form suitable for
+    ///     users
     public static <T extends @Nullable Object> T await(Future<T> future, Duration timeout)
             throws IOException, InterruptedException {
         try {
@@ -31,7 +32,7 @@ public final class Futures {
         }
     }
 
-    /// @return empty if the future failed or took too long
+    /// @return the result, or empty if the future failed or timed out
     public static <T> Optional<T> tryAwait(Future<T> future, Duration timeout) throws InterruptedException {
         try {
             return Optional.of(await(future, timeout));
@@ -40,7 +41,8 @@ public final class Futures {
         }
     }
 
-    /// Like [#tryAwait], for a request that only the caller waits for: it is cancelled when the caller gives up.
+    /// Like [#tryAwait], but cancels the request when the wait ends. Use this if no other thread waits for the
+    /// request.
     public static <T> Optional<T> awaitOrCancel(Future<T> request, Duration timeout) throws InterruptedException {
         try {
             return tryAwait(request, timeout);
@@ -49,9 +51,10 @@ public final class Futures {
         }
     }
 
-    /// For callers to whom a late result is no failure.
+    /// Waits for a future, and reports a timeout as a `TimeoutException` so that the caller can handle it
+    /// separately.
     ///
-    /// @throws IOException if the future failed; the message also names the type of the failure
+    /// @throws IOException if the future failed; the message includes the type of the failure
     public static <T extends @Nullable Object> T get(Future<T> future, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
         try {
@@ -61,7 +64,7 @@ public final class Futures {
         }
     }
 
-    /// Like [#get(Future, Duration)], for a future that has a time limit of its own.
+    /// Like [#get(Future, Duration)], for a future that enforces its own timeout.
     public static <T extends @Nullable Object> T get(Future<T> future) throws IOException, InterruptedException {
         try {
             return future.get();

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A background loop on a thread of its own: a round of work, a pause, the next round. Rounds handle the failures
-/// that they expect. Anything else that one throws ends the loop and is handed to `failed` as a [Defect], so that
-/// no node runs on without one of its loops. Thread-safe.
+/// A background loop that runs on its own thread and alternates between a round of work and a pause. Each round
+/// must handle the failures that it expects. Any other exception stops the loop and is passed to `failed` as a
+/// [Defect], so that a node never keeps running with a dead loop. Thread-safe.
 public final class Periodic implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
@@ -17,16 +17,16 @@ public final class Periodic implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isClosed;
 
-    /// Work that is always followed by the same pause.
+    /// A round of work that is always followed by the same pause.
     @FunctionalInterface
     public interface Task {
         void run() throws InterruptedException;
     }
 
-    /// Work that chooses the pause after it.
+    /// A round of work that chooses the length of the pause that follows it.
     @FunctionalInterface
     public interface Round {
-        /// @return the pause before the next round; empty if the work is done
+        /// @return the pause before the next round, or empty to stop the loop
         Optional<Duration> run() throws InterruptedException;
     }
 
@@ -34,11 +34,12 @@ public final class Periodic implements AutoCloseable {
         this.firstPause = firstPause;
         this.round = round;
         this.failed = failed;
-        // Not a virtual thread: several loops read files by native calls, which would keep its carrier.
+        // This is a platform thread because several loops read files through native calls, which would pin the
+        // carrier of a virtual thread.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
     }
 
-    /// A loop with a pause before each round, the first one included. Not started yet.
+    /// Creates a loop that pauses before every round, including the first. The caller has to start the loop.
     public static Periodic every(String name, Duration pause, Task task, Consumer<Throwable> failed) {
         Round round = () -> {
             task.run();
@@ -47,7 +48,7 @@ public final class Periodic implements AutoCloseable {
         return new Periodic(name, pause, round, failed);
     }
 
-    /// A loop that begins with a round. Not started yet.
+    /// Creates a loop whose first round runs without a pause. The caller has to start the loop.
     public static Periodic paced(String name, Round round, Consumer<Throwable> failed) {
         return new Periodic(name, Duration.ZERO, round, failed);
     }
@@ -65,14 +66,15 @@ public final class Periodic implements AutoCloseable {
                 pause = round.run();
             }
         } catch (InterruptedException | RuntimeException | Error thrown) {
-            // Closing interrupts the round, and may close the parts that it uses.
+            // An exception after close() is expected: closing interrupts the round, and may close resources that
+            // the round uses.
             if (!isClosed) {
                 failed.accept(new Defect(thread, thrown));
             }
         }
     }
 
-    /// Interrupts the current round and waits for its end, five seconds at most.
+    /// Interrupts the current round, and waits up to five seconds for it to finish.
     @Override
     public void close() {
         isClosed = true;

@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Polls or retries on the caller's thread, at a fixed interval or with backoff. The first attempt is made at once. No
-/// attempt is cut short: the last one is the first that ends after the timeout.
+/// Polls or retries on the caller's thread, at a fixed interval or with backoff. The first attempt starts
+/// immediately. The timeout never interrupts an attempt: it is only checked after each attempt has finished.
 public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
-    /// @param <E> the checked exception that it may throw
+    /// @param <E> the checked exception that the attempt may throw
     @FunctionalInterface
     public interface Attempt<T extends @Nullable Object, E extends Exception> {
         T run() throws E, InterruptedException;
     }
 
-    /// Without a timeout.
+    /// Returns a policy with a fixed interval and no timeout.
     public static Polling every(Duration interval) {
         return backingOff(interval, interval);
     }
 
-    /// Exponential backoff, without a timeout. Within the bounds each pause is an eighth of the time waited so far,
-    /// so polling prolongs a wait by an eighth at most.
+    /// Returns a policy with exponential backoff and no timeout. Each pause is one eighth of the time waited so
+    /// far, limited to the given bounds. Within these bounds, polling therefore adds at most one eighth to the
+    /// wait.
     public static Polling backingOff(Duration pauseMin, Duration pauseMax) {
         return new Polling(pauseMin, pauseMax, Duration.ofNanos(Long.MAX_VALUE));
     }
@@ -29,12 +30,12 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
         return new Polling(pauseMin, pauseMax, time);
     }
 
-    /// @return whether the condition came true in time
+    /// Polls a condition, and returns whether it became true before the timeout.
     public <E extends Exception> boolean until(Attempt<Boolean, E> condition) throws E, InterruptedException {
         return poll(condition, Boolean::booleanValue);
     }
 
-    /// @return the first result that is final, or else the last one
+    /// Repeats an attempt until `isFinal` accepts its result. After the timeout, returns the last result instead.
     public <T, E extends Exception> T poll(Attempt<T, E> attempt, Predicate<T> isFinal) throws E, InterruptedException {
         long begunNanos = System.nanoTime();
         while (true) {
@@ -45,7 +46,7 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
         }
     }
 
-    /// Repeats an attempt for as long as it fails.
+    /// Repeats an attempt until it succeeds or the timeout expires.
     ///
     /// @throws IOException the failure of the last attempt
     public <T extends @Nullable Object> T retry(Attempt<T, IOException> attempt)
@@ -53,7 +54,7 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
         return retry(attempt, _ -> true);
     }
 
-    /// Like [#retry(Attempt)], but a failure that is not transient is thrown at once.
+    /// Like [#retry(Attempt)], but throws immediately if a failure is not transient.
     public <T extends @Nullable Object> T retry(Attempt<T, IOException> attempt, Predicate<IOException> isTransient)
             throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
@@ -68,12 +69,13 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
         }
     }
 
-    /// The time up to a deadline on the clock of [System#nanoTime]; zero once it has passed.
+    /// Returns the time remaining until a deadline given in [System#nanoTime], or zero if the deadline has
+    /// passed.
     public static Duration left(long deadline) {
         return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
-    /// @return false, at once, if the time is over
+    /// Sleeps until the next attempt is due. Returns false without sleeping if the timeout has expired.
     private boolean tryPause(long begunNanos) throws InterruptedException {
         Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
         if (waited.compareTo(timeout) >= 0) {

@@ -1,5 +1,6 @@
-/// Work that repeats or waits: background loops, polling, backoff and futures. In: a round of work or a condition,
-/// and the times. Out: the result, or a [dev.lockstep.base.periodic.Defect] if a loop's round throws.
+/// Utilities for work that repeats or waits: background loops, polling, backoff and futures. Callers supply the
+/// work or the condition, and the timing. They get back the result, or a [dev.lockstep.base.periodic.Defect] if a
+/// background loop throws.
 @NullMarked
 package dev.lockstep.base.periodic;
 

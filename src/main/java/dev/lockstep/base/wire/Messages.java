@@ -11,9 +11,9 @@ import com.google.protobuf.WireFormat;
 import dev.lockstep.base.model.Bytes;
 import java.io.IOException;
 
-/// Converts messages and their fields to and from [Bytes].
+/// Converts protobuf messages and their fields to and from [Bytes].
 public final class Messages {
-    /// Limits the nesting of messages, and of groups in unknown fields. Must be equal on all nodes.
+    /// The maximum nesting depth of messages, and of groups in unknown fields. It must be the same on all nodes.
     private static final int NESTING_MAX = 16;
 
     private Messages() {}
@@ -22,7 +22,8 @@ public final class Messages {
         return Bytes.wrap(message.toByteArray());
     }
 
-    /// Encodes a message and one more field of bytes, all but the value of that field, which has to follow.
+    /// Encodes a message, followed by the tag and the length of one more `bytes` field. The caller has to append
+    /// the value of that field.
     public static Bytes encodeUpToValue(MessageLite message, int fieldNumber, int valueBytes) {
         int size = message.getSerializedSize() + CodedOutputStream.computeUInt32Size(fieldNumber, valueBytes);
         byte[] bytes = new byte[size];
@@ -37,7 +38,7 @@ public final class Messages {
         return Bytes.wrap(bytes);
     }
 
-    /// The message shares the array of `bytes`.
+    /// Decodes a message without copying, so the message shares the backing array of `bytes`.
     ///
     /// @throws IllegalArgumentException if the bytes are malformed
     public static <M> M decode(Parser<M> parser, Bytes bytes) {
@@ -53,7 +54,7 @@ public final class Messages {
         }
     }
 
-    /// A field that shares the array of `bytes`.
+    /// Wraps `bytes` as a protobuf field without copying the backing array.
     public static ByteString share(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
     }

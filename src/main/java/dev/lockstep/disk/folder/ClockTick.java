@@ -2,19 +2,19 @@ package dev.lockstep.disk.folder;
 
 import java.nio.ByteBuffer;
 
-/// Measures the resolution of a file system's change times. Since Linux 6.13, most file systems give every change
-/// a new time if the file's stamp was read since the last one. Otherwise the clock ticks every few milliseconds,
-/// on some file systems every second.
+/// Measures the resolution of a file system's change times (ctime). Since Linux 6.13, most file systems give
+/// every change a new ctime if the file was stat'ed after the previous change. Otherwise the clock ticks every
+/// few milliseconds, or on some file systems every second.
 final class ClockTick {
     private static final int TRIALS = 16;
     private static final int WRITES_MAX = 20_000;
-    /// For file systems that count in seconds or in steps of two.
+    /// The tick that is assumed for file systems whose timestamps have a resolution of one or two seconds.
     private static final long COARSEST_NANOS = 2_000_000_000L;
 
     private ClockTick() {}
 
-    /// @param file empty; the method writes to it
-    /// @return nanoseconds, see [FolderRoot#clockTickNanos]
+    /// @param file an empty file, which this method writes to
+    /// @return the tick in nanoseconds, as defined by [FolderRoot#clockTickNanos]
     static long measure(FileHandle file) throws FolderException {
         int different = 0;
         for (int trial = 0; trial < TRIALS; trial++) {
@@ -23,15 +23,15 @@ final class ClockTick {
         return different == TRIALS ? 0 : tick(file);
     }
 
-    /// The difference between the times of two successive changes.
+    /// Writes one byte to the file, and returns how far its ctime has advanced.
     private static long nextChange(FileHandle file) throws FolderException {
         long before = file.stamp().ctimeNanos();
         file.write(ByteBuffer.wrap(new byte[] {1}), 0);
         return file.stamp().ctimeNanos() - before;
     }
 
-    /// Twice the longer of two successive ticks: the first may have begun before the measurement, and the clock's
-    /// rate may vary.
+    /// Returns twice the longer of two successive ticks. The margin is needed because the first tick may have
+    /// begun before the measurement, and the rate of the clock may vary.
     private static long tick(FileHandle file) throws FolderException {
         long longest = 0;
         int ticks = 0;

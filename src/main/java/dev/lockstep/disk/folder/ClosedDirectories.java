@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Changes entries of directories that are read-only even for their owner, such as module caches with mode 0555. A
-/// node that runs as the owner makes them writable for the duration of the change.
+/// Changes entries in directories that are read-only even for their owner, such as module caches with mode 0555.
+/// A node that runs as the owner makes such a directory writable for the duration of the change.
 final class ClosedDirectories {
     private static final int WRITE_AND_SEARCH = 0300;
 
     private ClosedDirectories() {}
 
-    /// @param path  of a directory that must be writable for the change
-    /// @param later path of the same directory after the change
+    /// @param path the path of a directory that must be writable for the change
+    /// @param later the path of the same directory after the change
     record Directory(NativeFolderRoot root, RelativePath path, NativeFolderRoot laterRoot, RelativePath later) {
         static Directory above(NativeFolderRoot root, RelativePath path) {
             return new Directory(root, path.parent(), root, path.parent());
@@ -61,7 +61,7 @@ final class ClosedDirectories {
                     directory.root().chmod(directory.path(), mode | WRITE_AND_SEARCH);
                     opened.putIfAbsent(directory, mode);
                 } catch (FolderException foreign) {
-                    // The directory stays read-only, so the second try fails with the same error.
+                    // The directory remains read-only, so the second attempt will fail with the original error.
                 }
             }
         }

@@ -6,8 +6,8 @@ import dev.lockstep.disk.linux.OpenFlags;
 import dev.lockstep.disk.linux.Scratch;
 import java.util.List;
 
-/// Opens an entry below a root descriptor without following symlinks or leaving the root. Uses openat2(2), with
-/// one call for each part of the path that fits; on older kernels, opens one component at a time.
+/// Opens an entry below a root descriptor without following symlinks or leaving the root. Uses openat2(2), in
+/// several steps if the path is too long for one call. On older kernels, opens one path component at a time.
 final class Descent {
     private final boolean isKernelWalking;
 
@@ -15,7 +15,7 @@ final class Descent {
         this.isKernelWalking = isKernelWalking;
     }
 
-    /// Chooses the method that the kernel supports.
+    /// Probes whether the kernel supports openat2(2), and chooses the way to open paths accordingly.
     static Descent on(Scratch scratch, int root) {
         int probe = NativeCalls.openBeneath(scratch, root, scratch.put(List.of(), 0, 0), OpenFlags.PLACE_DIRECTORY, 0);
         if (probe >= 0) {

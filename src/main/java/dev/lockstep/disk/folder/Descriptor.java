@@ -5,8 +5,8 @@ import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.ScratchPool;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A file descriptor that is closed only after its last use has ended. If it were closed earlier, the same number
-/// could refer to another file. Any thread.
+/// A reference-counted file descriptor that is closed only after its last use has ended. If it were closed
+/// earlier, the kernel could reuse the same number for another file. Thread-safe.
 final class Descriptor {
     private final int number;
     private final Object what;
@@ -14,16 +14,16 @@ final class Descriptor {
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicInteger owners = new AtomicInteger(1);
 
-    /// @param what name of the open file or directory, for messages
+    /// @param what the name of the open file or directory, for error messages
     Descriptor(int number, Object what, ScratchPool scratches) {
         this.number = number;
         this.what = what;
         this.scratches = scratches;
     }
 
-    /// Must be followed by one [#release].
+    /// Returns the descriptor number and keeps it open. Each call must be followed by exactly one [#release].
     ///
-    /// @throws IllegalStateException after [#close]
+    /// @throws IllegalStateException if [#close] has been called
     int acquire() {
         int count;
         do {
@@ -35,7 +35,7 @@ final class Descriptor {
         return number;
     }
 
-    /// The descriptor. Call this only between [#acquire] and [#release].
+    /// Returns the descriptor number. Call this only between [#acquire] and [#release].
     int held() {
         return number;
     }

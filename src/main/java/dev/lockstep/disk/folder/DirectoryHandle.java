@@ -13,7 +13,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An open directory. It remains the same directory when it is moved. One thread at a time.
+/// An open directory. The handle still refers to the same directory after the directory is moved. Not
+/// thread-safe.
 public final class DirectoryHandle implements AutoCloseable {
     private static final int NAME_OFFSET = 19;
 
@@ -29,10 +30,10 @@ public final class DirectoryHandle implements AutoCloseable {
         this.numbers = numbers;
     }
 
-    /// All entries except `.` and `..`, unordered. Call this only once for each handle: the kernel continues where
-    /// the last call ended.
+    /// Returns all entries except `.` and `..`, in no particular order. Call this only once for each handle,
+    /// because the kernel continues reading where the last call ended.
     ///
-    /// @throws FolderException also if reading fails partway
+    /// @throws FolderException if the directory cannot be read, even if some entries have been read already
     public List<DirectoryItem> list() throws FolderException {
         List<DirectoryItem> items = new ArrayList<>();
         boolean hasMore = true;
@@ -42,7 +43,7 @@ public final class DirectoryHandle implements AutoCloseable {
         return items;
     }
 
-    /// Adds the entries that one call of the kernel returns.
+    /// Adds the next batch of entries, as returned by one system call, to `items`.
     ///
     /// @return false at the end of the directory
     public boolean readNext(List<DirectoryItem> items) throws FolderException {
@@ -59,7 +60,7 @@ public final class DirectoryHandle implements AutoCloseable {
         }
     }
 
-    /// Like [#list], with stamps where they can be read.
+    /// Like [#list], but passes each entry to a callback, together with its stat data if that can be read.
     void look(FolderRoot.Look look) throws FolderException {
         for (List<DirectoryItem> items = new ArrayList<>(); readNext(items); items.clear()) {
             look(items, look);
@@ -82,8 +83,8 @@ public final class DirectoryHandle implements AutoCloseable {
         }
     }
 
-    /// Decodes the records of getdents64(2): inode 8 bytes, position 8, length 2, type 1, then the name with a
-    /// zero at the end.
+    /// Decodes the records of getdents64(2). Each record has the inode (8 bytes), the offset (8), the record
+    /// length (2), the file type (1) and the zero-terminated name.
     private static void decode(MemorySegment records, long bytes, List<DirectoryItem> items) {
         for (long at = 0; at < bytes; at += records.get(ValueLayout.JAVA_SHORT, at + 16) & 0xffff) {
             long end = at + NAME_OFFSET;

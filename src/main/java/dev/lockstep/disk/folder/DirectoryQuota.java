@@ -8,8 +8,9 @@ import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Directory quotas of xfs and ext4, see ioctl_xfs_fsgetxattr(2). Such a directory has a project number, which new
-/// files inherit; a file with another one cannot be renamed into it.
+/// Handles the directory quotas (project quotas) of xfs and ext4, see ioctl_xfs_fsgetxattr(2). A directory with a
+/// quota has a project number, which new files inherit. A file with a different project number cannot be renamed
+/// into that directory.
 final class DirectoryQuota {
     private static final long GET_ATTRIBUTES = 0x801c581fL;
     private static final long SET_ATTRIBUTES = 0x401c5820L;
@@ -19,9 +20,9 @@ final class DirectoryQuota {
 
     private DirectoryQuota() {}
 
-    /// Gives a file the project number of a directory.
+    /// Assigns the project number of a directory to a file.
     ///
-    /// @return false if it has it already, or the directory has none
+    /// @return whether the file's number was changed; false if it already matches, or the directory has no number
     static boolean join(NativeFolderRoot root, RelativePath file, NativeFolderRoot to, RelativePath directory)
             throws FolderException {
         int wanted = to.atPlace("read quota of", directory, null, (scratch, place, _) -> {

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Assigns stable numbers to the file systems in a folder, see [Stamp#device]. The kernel's device number can
-/// change with every mount; the number assigned here does not. Thread-safe.
+/// change with every mount, but the number assigned here does not. Thread-safe.
 final class DiskNumbers {
-    /// Numbers from here on are derived from properties of the file system. Smaller numbers are the difference to
-    /// the folder's device number; they are used for parts of the folder's own mount, such as subvolumes, and on
-    /// kernels before 5.8.
+    /// The lowest of the numbers that are derived from properties of a file system. A smaller number is the
+    /// difference between the file system's device number and the folder's. Such differences are used for parts
+    /// of the folder's own mount, such as subvolumes, and on kernels before 5.8.
     static final long MADE = 1L << 62;
 
-    /// Higher than any difference between device numbers.
+    /// The base of the numbers for unknown mounts. It is higher than any difference between two device numbers.
     private static final long UNKNOWN = 1L << 61;
 
-    /// The kernel's current numbers of a file system.
+    /// The mount id and the device number that the kernel currently uses for a file system.
     private record Mount(long mount, long device) {}
 
     /// The root directory of a file system.
@@ -28,7 +28,7 @@ final class DiskNumbers {
     private final Map<Mount, Known> mounted = new ConcurrentHashMap<>();
     private final Map<Long, Long> kept = new ConcurrentHashMap<>();
 
-    /// @param root of the folder, filled by [Statx]
+    /// @param root the `struct statx` of the folder's root, as read by [Statx]
     DiskNumbers(MemorySegment root) {
         own = mount(root);
     }
@@ -37,7 +37,8 @@ final class DiskNumbers {
         return new Mount(Statx.mount(statx), Statx.device(statx));
     }
 
-    /// Whether this is the root of a file system without a number.
+    /// Whether the stat data belongs to the root of a mounted file system that has not been assigned a number
+    /// yet.
     boolean isNew(MemorySegment statx) {
         if (!Statx.isTopOfMount(statx) || mount(statx).equals(own)) {
             return false;
@@ -51,15 +52,18 @@ final class DiskNumbers {
         return new Top(stamp.inode(), stamp.birthNanos());
     }
 
-    /// @param statx for which [#isNew] returned true
-    /// @param id    distinguishes file systems that were created in the same second; 0 if it could change
+    /// Assigns a number to a newly found file system.
+    ///
+    /// @param statx the stat data for which [#isNew] returned true
+    /// @param id distinguishes file systems that were created in the same second; 0 if the file system has no
+    ///     stable id
     void add(MemorySegment statx, long id) {
         Top top = top(statx);
         long mixed = mixed(mixed(mixed(id) ^ top.inode()) ^ top.birthNanos());
         mounted.put(mount(statx), new Known(top, MADE | mixed >>> 2));
     }
 
-    /// The finalizer of SplitMix64.
+    /// Mixes the bits of a value with the finalizer of SplitMix64.
     private static long mixed(long value) {
         long first = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
         long second = (first ^ first >>> 27) * 0x94d049bb133111ebL;
@@ -74,13 +78,13 @@ final class DiskNumbers {
         long number = mount.device() - own.device();
         if (mount.mount() != own.mount()) {
             Known known = mounted.get(mount);
-            // Entries below an unknown root must not match any known file system.
+            // An entry on an unknown mount gets a number that cannot match any known file system.
             number = known == null ? UNKNOWN + mount.mount() : known.number();
         }
         return Statx.stamp(statx, number == 0 ? 0 : kept.getOrDefault(number, number));
     }
 
-    /// Gives the file system with the number `now` its previous number `before`.
+    /// Makes the file system that was assigned the number `now` keep its previous number, `before`.
     void keep(long now, long before) {
         kept.put(now, before);
     }

@@ -16,14 +16,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes a node's writes to its folder and state directory durable.
+/// Makes a node's writes to its folder and its state directory durable.
 ///
-/// The kernel reports a failed write only once, see syncfs(2). The next call succeeds although the bytes are lost,
-/// and the cache still contains them. So after one failure, nothing counts as durable in this process: it must
-/// end, and the next one checks all writes since the last successful sync.
+/// The kernel reports a failed write only once, see syncfs(2). The next sync succeeds even though the data is
+/// lost, and the page cache still returns the lost data. After one failure, this class therefore treats nothing
+/// as durable any more. The process must exit, and the next process checks all writes since the last successful
+/// sync.
 ///
-/// Some disks report only during a sync that they are full (thin pools, NFS). The process then continues until
-/// there has been room for a while, since a new process would have the same problem. One call at a time.
+/// Some disks (thin pools, NFS) report that they are full only during a sync. In that case the process keeps
+/// running until the disk has had free space for ten minutes, because a new process would have the same problem.
+/// Not thread-safe.
 public final class Durability {
     private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final Set<Errno> LOSSES =
@@ -38,10 +40,10 @@ public final class Durability {
     private @Nullable FolderException doubt;
     private long fullNanos;
 
-    /// @param roots   directories on all file systems that the node writes to
-    /// @param clock   monotonic, nanoseconds
-    /// @param inDoubt called first after every failure that may have lost bytes
-    /// @param mustEnd called when the process has to end
+    /// @param roots directories that cover all the file systems that the node writes to
+    /// @param clock a monotonic clock in nanoseconds
+    /// @param inDoubt called first after every failure that may have lost data
+    /// @param mustEnd called when the process has to exit
     public Durability(List<FolderRoot> roots, LongSupplier clock, Runnable inDoubt, Consumer<IOException> mustEnd) {
         this.roots = List.copyOf(roots);
         this.clock = clock;
@@ -49,7 +51,7 @@ public final class Durability {
         this.mustEnd = mustEnd;
     }
 
-    /// @throws FolderException also if an earlier call has failed
+    /// @throws FolderException if this sync fails, or if an earlier sync may have lost data
     public void sync() throws FolderException {
         try {
             for (FolderRoot root : roots) {
@@ -79,9 +81,9 @@ public final class Durability {
         }
     }
 
-    /// Drops the cached contents of recently changed files, so that they are next read from the disk.
+    /// Drops recently changed files from the page cache, so that the next read of each file comes from the disk.
     ///
-    /// @param sinceNanos time of the oldest change, nanoseconds since 1970
+    /// @param sinceNanos only files changed at or after this time are dropped; in nanoseconds since 1970
     public static void forgetCached(FolderRoot root, long sinceNanos) {
         Deque<RelativePath> directories = new ArrayDeque<>(List.of(RelativePath.ROOT));
         while (!directories.isEmpty()) {

@@ -5,34 +5,35 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// An open regular file, from [FolderRoot#openRead] (read-only) or [FolderRoot#createExclusive]. It remains the
-/// same file when it is renamed. Any thread; there is no current position, every call names its own.
+/// An open regular file, as returned by [FolderRoot#openRead] (read-only) or [FolderRoot#createExclusive]. The
+/// handle still refers to the same file after a rename. There is no current position, so every call passes its
+/// own offset. Thread-safe.
 ///
-/// Every operation throws [FolderException] ([Errno#DEVICE_FAILED] if the disk fails, [Errno#NO_SPACE]) and, after
-/// [#close()], [IllegalStateException].
+/// Every operation can throw [FolderException], for example with [Errno#DEVICE_FAILED] if the disk fails or with
+/// [Errno#NO_SPACE]. After [#close()], every operation throws [IllegalStateException].
 public interface FileHandle extends Rights, AutoCloseable {
     /// The path the file was opened at.
     RelativePath path();
 
-    /// The current stamp of the open file. It has zero links if the file has been deleted.
+    /// Returns the current stat data of the open file. The link count is zero if the file has been deleted.
     Stamp stamp() throws FolderException;
 
-    /// Like [#stamp], with access control lists.
+    /// Like [#stamp], but also reads the access control lists.
     Stamp stampWithLists() throws FolderException;
 
-    /// Reads once into the rest of `target`, up to 64 KiB unless the buffer is direct.
+    /// Performs one read into the remaining space of `target`. Reads at most 64 KiB unless the buffer is direct.
     ///
-    /// @return number of bytes read, `>= 1`; -1 at the end of the file; 0 if `target` is full
+    /// @return the number of bytes read, `>= 1`; -1 at the end of the file; 0 if `target` is full
     int read(ByteBuffer target, long offset) throws FolderException;
 
-    /// Writes all of `source` at `offset`. Not durable on return.
+    /// Writes all of `source` at `offset`. The data is not yet durable when the method returns.
     void write(ByteBuffer source, long offset) throws FolderException;
 
-    /// Copies up to `bytes` bytes into an empty file, in the kernel if possible. File systems that support it
-    /// share the blocks. Holes are kept. Not durable on return.
+    /// Copies up to `bytes` bytes into an empty file, inside the kernel if possible. File systems that support
+    /// reflinks share the blocks. Holes are preserved. The copy is not yet durable when the method returns.
     ///
-    /// @param target open for writing
-    /// @return number of bytes copied; less than `bytes` only at the end of this file
+    /// @param target a file that is open for writing
+    /// @return the number of bytes copied, which is less than `bytes` only if the end of this file was reached
     long copyTo(FileHandle target, long bytes) throws FolderException;
 
     /// The size of the file without its holes.
@@ -46,7 +47,7 @@ public interface FileHandle extends Rights, AutoCloseable {
     /// @param mtimeNanos nanoseconds since 1970; the file system may round it
     void setMtime(long mtimeNanos) throws FolderException;
 
-    /// Makes content and attributes durable. For the name, see [FolderRoot#fsyncDirectory].
+    /// Makes the content and the attributes durable. To make the name durable, use [FolderRoot#fsyncDirectory].
     void fsync() throws FolderException;
 
     /// Makes the content and the size durable.
@@ -55,45 +56,45 @@ public interface FileHandle extends Rights, AutoCloseable {
     /// Starts writing to the disk, so that a later [#datasync] is faster.
     default void beginToSync() throws FolderException {}
 
-    /// Waits until the disk has written the content. Not durable on return, but if several files are written out
-    /// first, the journal is written only once for all their [#datasync].
+    /// Waits until the content has been written to the disk, without making it durable. If several files are
+    /// written out this way first, their [#datasync] calls need only one commit of the file system's journal.
     default void awaitWritten() throws FolderException {}
 
-    /// Whether any process, including this one, has the file open for writing or mapped shared and writable. The
-    /// check takes a lease and returns it at once; a program that opens the file for writing at that moment waits
-    /// as long. If the kernel grants no lease, the open files of all processes are searched, which takes
-    /// milliseconds.
+    /// Checks whether any process, including this one, has the file open for writing or has a shared writable
+    /// mapping of it. The check takes a kernel lease and releases it immediately. A program that opens the file
+    /// for writing during the check has to wait for the release. If the kernel does not grant a lease, the open
+    /// files of all processes are searched, which takes milliseconds.
     ///
-    /// @throws FolderException [Errno#PERMISSION] for files of others; [Errno#UNSUPPORTED] if there are no leases
-    ///     and some processes cannot be searched
+    /// @throws FolderException [Errno#PERMISSION] for a file of another user; [Errno#UNSUPPORTED] if leases are
+    ///     not available and some processes cannot be searched
     /// @throws IllegalStateException if this handle itself is open for writing
     boolean hasOpenWriters() throws FolderException;
 
-    /// The processes that have the file open for writing, each as "name (pid 123)", as far as they can be found.
+    /// Returns the processes that are known to have the file open for writing, each in the form "name (pid 123)".
     default List<String> writingPrograms() throws FolderException {
         return List.of();
     }
 
-    /// Like [#hasOpenWriters], but programs that open the file for writing later wait until this handle is closed.
+    /// Like [#hasOpenWriters], but keeps the lease. A program that later opens the file for writing has to wait
+    /// until this handle is closed.
     ///
     /// @return false if a program has the file open for writing
     boolean tryToHoldOffWriters() throws FolderException;
 
-    /// Whether [#tryToHoldOffWriters] has got a lease. Without one, a program in another container or of another user
-    /// may
-    /// have the file open unnoticed.
+    /// Whether [#tryToHoldOffWriters] obtained a kernel lease. Without a lease, a program in another container or
+    /// of another user may have the file open without being detected.
     boolean isLeased();
 
-    /// Whether a program is waiting to open the file for writing since [#tryToHoldOffWriters].
+    /// Whether a program has tried to open the file for writing since [#tryToHoldOffWriters], and is now blocked.
     boolean isAwaited() throws FolderException;
 
-    /// Makes the next write to these bytes through a shared mapping update the file's stamp. The kernel updates it
-    /// only for the first write to a mapped page after the page was written to disk, so this call writes the pages
-    /// to disk. Has no effect on file systems in memory.
+    /// Ensures that the next write to this range through a shared mapping updates the file's timestamps. The
+    /// kernel updates the timestamps only on the first write to a mapped page after that page was written to
+    /// disk, so this method writes the pages to disk. It has no effect on in-memory file systems.
     default void exposeMappedWrites(long offset, long bytes) throws FolderException {}
 
-    /// Drops cached contents, so that the next read comes from the disk if the system allows it. Bytes that are
-    /// not on the disk yet remain cached.
+    /// Drops the file from the page cache, so that the next read comes from the disk if the system allows it.
+    /// Data that has not been written to the disk yet remains cached.
     default void forgetCached() throws FolderException {}
 
     @Override

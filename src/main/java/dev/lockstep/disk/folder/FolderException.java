@@ -3,7 +3,7 @@ package dev.lockstep.disk.folder;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 
-/// The kernel or the disk refused an operation.
+/// Thrown if the kernel or the disk refuses a file operation.
 public final class FolderException extends IOException {
     private final Errno errno;
     private final int number;
@@ -14,14 +14,15 @@ public final class FolderException extends IOException {
         this.number = number;
     }
 
-    /// @param number `errno` of the failed call, `> 0`
+    /// @param number the `errno` of the failed system call, `> 0`
     static FolderException of(int number, String operation, Object path) {
         Errno errno = Errno.of(number);
         return new FolderException(
                 errno, number, operation + " " + path + ": " + errno.text() + " (errno " + number + ")");
     }
 
-    /// For refusals by Lockstep itself and by simulated disks.
+    /// Creates an exception for a failure that does not come from the kernel, but from Lockstep or a simulated
+    /// disk.
     public static FolderException of(Errno errno, String operation, Object path) {
         return new FolderException(errno, 0, operation + " " + path + ": " + errno.text());
     }
@@ -30,7 +31,7 @@ public final class FolderException extends IOException {
         return errno;
     }
 
-    /// Without operation and path, for people who see the path anyway.
+    /// Returns the reason without the operation and the path, for output that already shows the path.
     public String reason() {
         return errno.text() + (number == 0 ? "" : " (errno " + number + ")");
     }

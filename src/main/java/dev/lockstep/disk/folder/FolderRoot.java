@@ -15,19 +15,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An open directory with all operations that Lockstep performs below it. Nothing outside can be reached: every
-/// operation resolves its path from the open directory and follows no symlinks, not even for the last name.
+/// An open directory, with all the operations that Lockstep performs below it. No operation can reach anything
+/// outside the directory: each path is resolved from the open directory, and symlinks are never followed, not
+/// even in the last component.
 ///
-/// Any thread. Nothing is durable on return unless stated.
+/// Thread-safe. A change is not yet durable when a method returns, unless the method says otherwise.
 ///
-/// Every operation throws [FolderException] with the kernel's reason: [Errno#NOT_FOUND] if the entry or a parent
-/// is missing; [Errno#NOT_DIRECTORY] or [Errno#LOOP] if a parent is not a directory or is a symlink. Throws
-/// [IllegalStateException] after [#close()], and for the root itself where a name is required.
+/// Every operation can throw [FolderException] with the kernel's reason. The reason is [Errno#NOT_FOUND] if the
+/// entry or a parent is missing, and [Errno#NOT_DIRECTORY] or [Errno#LOOP] if a parent is not a directory or is a
+/// symlink. Operations throw [IllegalStateException] after [#close()], and if they need a named entry but are
+/// given the root.
 public interface FolderRoot extends AutoCloseable {
-    /// Contains a node's own files in its folder: a directory, or a file with the marker, see [#isMarked].
+    /// The path in the folder that is reserved for the node's own files. It is either a directory, or a file that
+    /// contains the folder marker, see [#isMarked].
     RelativePath HIDDEN = RelativePath.of(".lockstep");
 
-    /// Exists for a moment while a node starts, see [RenameSupport].
+    /// The path of a temporary test file or directory that exists briefly while a node starts, see
+    /// [RenameSupport].
     RelativePath PROBE = RelativePath.of(".lockstep-probe");
 
     /// Names in the root that are never replicated: [#HIDDEN], [#PROBE], and the directory that ext4 creates in
@@ -41,34 +45,36 @@ public interface FolderRoot extends AutoCloseable {
     /// The path at which the root was opened.
     Path location();
 
-    /// Whether [#location()] still leads to the open directory. False if it was moved, removed or replaced, or if
-    /// a file system was mounted or unmounted there.
+    /// Checks whether [#location()] still leads to the open directory. Returns false if the directory was moved,
+    /// removed or replaced, or if a file system was mounted or unmounted at that path.
     ///
     /// @throws IOException if this cannot be determined
     boolean isInPlace() throws IOException;
 
-    /// The marker, an extended attribute of the root that names the folder's node.
+    /// Reads the folder marker, an extended attribute of the root that identifies the node that owns the folder.
     ///
-    /// @return null if there is none, or the file system has no extended attributes
+    /// @return null if there is no marker, or the file system does not support extended attributes
     @Nullable
     Bytes marker() throws FolderException;
 
-    /// Writes or replaces the marker; durable on return.
+    /// Writes or replaces the folder marker, and makes it durable.
     ///
-    /// @throws FolderException also if the file system has no extended attributes, or no room for this one
+    /// @throws FolderException if the write fails, for example because the file system does not support extended
+    ///     attributes or has no space for the marker
     void setMarker(Bytes text) throws FolderException;
 
-    /// The age note, an extended attribute of the root or of a disk's top directory.
+    /// Reads the age note, an extended attribute that lets the node detect that a disk was restored to an older
+    /// state. The note is stored on the root of the folder and on the top directory of each disk in the folder.
     ///
-    /// @return null if there is none, or the file system has no extended attributes
+    /// @return null if there is no note, or the file system does not support extended attributes
     @Nullable
     Bytes ageNote(RelativePath directory) throws FolderException;
 
-    /// Durable after the next sync of the file system.
+    /// Writes the age note of a directory. The note becomes durable with the next sync of the file system.
     void setAgeNote(RelativePath directory, Bytes text) throws FolderException;
 
-    /// Whether the root has a marker: the attribute, or without attributes the file [#HIDDEN], or `marker` in the
-    /// directory [#HIDDEN].
+    /// Checks whether the root has a folder marker. The marker is normally an extended attribute. Without
+    /// extended attributes, it is either the file [#HIDDEN] or the file `marker` in the directory [#HIDDEN].
     default boolean isMarked() throws FolderException {
         if (marker() != null) {
             return true;
@@ -80,54 +86,56 @@ public interface FolderRoot extends AutoCloseable {
         return file != null && file.kind() == Kind.FILE;
     }
 
-    /// Disks that are mounted on directories of this folder.
+    /// Returns the disks that are mounted on directories inside this folder.
     default MountedDisks disks() {
         return MountedDisks.none();
     }
 
-    /// Keeps recently used directories open for the calling thread, which makes its calls faster. If such a
-    /// directory is renamed meanwhile, the calls still act on it.
+    /// A scope in which recently used directories are kept open for the calling thread, which makes its calls
+    /// faster. If such a directory is renamed during the scope, calls with the old path still act on that
+    /// directory.
     interface Stay extends AutoCloseable {
         @Override
         void close();
     }
 
-    /// Use this for many calls in sequence.
+    /// Starts to keep directories open for the calling thread. Use this before making many calls in sequence.
     default Stay stay() {
         return () -> {};
     }
 
-    /// The stamp of the entry at `path`; null if it or a parent is missing, or a parent is not a directory or is a
-    /// symlink.
+    /// Returns the stat data of the entry at `path`. Returns null if the entry or a parent is missing, or if a
+    /// parent is not a directory or is a symlink.
     @Nullable
     Stamp stat(RelativePath path) throws FolderException;
 
-    /// Like [#stat], with access control lists.
+    /// Like [#stat], but also reads the access control lists.
     ///
-    /// @throws FolderException [Errno#NOT_FOUND] if the entry vanishes before they are read
+    /// @throws FolderException [Errno#NOT_FOUND] if the entry is removed before its lists are read
     @Nullable
     Stamp statWithLists(RelativePath path) throws FolderException;
 
-    /// The extended attributes for the next revision of an entry.
+    /// Returns the extended attributes that the next revision written to `path` should get.
     ///
-    /// @param isNew whether there is no entry yet
+    /// @param isNew true if no entry exists at the path yet
     default KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {
         return KeptAttributes.NONE;
     }
 
-    /// All entries of a directory, unordered.
+    /// Returns all entries of a directory, in no particular order.
     ///
-    /// @throws FolderException also if reading fails partway: a listing is always complete
+    /// @throws FolderException if the directory cannot be read to the end; a partial listing is never returned
     List<DirectoryItem> list(RelativePath directory) throws FolderException;
 
     /// Receives the entries of a directory one at a time.
     @FunctionalInterface
     interface ItemVisitor {
-        /// @return false to stop
+        /// @return true to continue with the next entry, or false to stop the listing
         boolean visit(DirectoryItem item) throws IOException;
     }
 
-    /// Like [#list], in bounded memory. An entry that is added or removed meanwhile may be left out.
+    /// Like [#list], but uses a bounded amount of memory. An entry that is added or removed during the listing
+    /// may be omitted.
     default void forEachItem(RelativePath directory, ItemVisitor visitor) throws IOException {
         for (DirectoryItem item : list(directory)) {
             if (!visitor.visit(item)) {
@@ -136,16 +144,16 @@ public interface FolderRoot extends AutoCloseable {
         }
     }
 
-    /// Receives the entries of a directory.
+    /// Receives the entries of a directory together with their stat data.
     @FunctionalInterface
     interface Look {
-        /// @param stamp null if it was not read, as for all directories
+        /// @param stamp the stat data of the entry, or null if it was not read; it is never read for directories
         void at(DirectoryItem item, @Nullable Stamp stamp);
     }
 
-    /// Lists a directory with the stamps of its entries.
+    /// Lists a directory together with the stat data of its entries.
     ///
-    /// @throws FolderException like [#list]
+    /// @throws FolderException if the directory cannot be read to the end, as in [#list]
     default void look(RelativePath directory, Look look) throws FolderException {
         for (DirectoryItem item : list(directory)) {
             boolean isToStat = item.isNameable() && item.kind() != Kind.DIRECTORY;
@@ -153,12 +161,12 @@ public interface FolderRoot extends AutoCloseable {
         }
     }
 
-    /// The target of a symlink, as stored.
+    /// Returns the target of a symlink exactly as it is stored.
     ///
     /// @throws FolderException [Errno#UNSUPPORTED] if the entry is not a symlink
     Bytes readlink(RelativePath path) throws FolderException;
 
-    /// Free space of the root's file system.
+    /// Returns the free space of the file system that contains the root.
     FreeSpace freeSpace() throws FolderException;
 
     /// Opens a regular file for reading. FIFOs, sockets and devices are detected without opening them.
@@ -166,22 +174,23 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#LOOP] for a symlink, [Errno#IS_DIRECTORY], [Errno#NOT_REGULAR]
     FileHandle openRead(RelativePath path) throws FolderException;
 
-    /// Like [#openRead] with a quarter of the calls, for a regular file that was found at the path a moment ago. The
-    /// handle may be of any file that has taken its place: compare the stamps.
+    /// Like [#openRead], but needs only a quarter of the system calls. Use it for a path at which a regular file
+    /// has just been found. Another file may have replaced that file since, so the caller has to compare the stat
+    /// data.
     default FileHandle openFound(RelativePath path) throws FolderException {
         return openRead(path);
     }
 
-    /// Like [#openRead], and every write goes to the end of the file, whatever offset it names.
+    /// Like [#openRead], but also allows writing. Every write appends to the file, regardless of its offset.
     FileHandle openAppend(RelativePath path) throws FolderException;
 
-    /// Like [#openFound], for writing at any offset as well. Only for the node's private files.
+    /// Like [#openFound], but also allows writing at any offset. Use this only for the node's private files.
     FileHandle openWrite(RelativePath path) throws FolderException;
 
     /// Creates a file and opens it for reading and writing.
     ///
-    /// @param mode permission bits, 0 to 0777; the umask does not apply
-    /// @throws FolderException [Errno#EXISTS] if the name is taken, also by a symlink
+    /// @param mode the permission bits, 0 to 0777; the umask does not apply
+    /// @throws FolderException [Errno#EXISTS] if the name exists, even as a symlink
     FileHandle createExclusive(RelativePath path, int mode) throws FolderException;
 
     /// @param mode permission bits, 0 to 0777; the umask does not apply, and a setgid bit inherited from the
@@ -197,7 +206,7 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#IS_DIRECTORY]
     void unlink(RelativePath path) throws FolderException;
 
-    /// Like [#unlink], but a missing entry is no error.
+    /// Like [#unlink], but does nothing if the entry does not exist.
     default void unlinkIfThere(RelativePath path) throws FolderException {
         try {
             unlink(path);
@@ -208,63 +217,68 @@ public interface FolderRoot extends AutoCloseable {
         }
     }
 
-    /// @param target 1 to 4095 bytes, stored unchanged and never resolved
-    /// @throws FolderException        [Errno#EXISTS]
-    /// @throws IllegalArgumentException if the target has another length or contains a zero byte
+    /// Creates a symlink.
+    ///
+    /// @param target 1 to 4095 bytes, which are stored unchanged and never resolved
+    /// @throws FolderException [Errno#EXISTS]
+    /// @throws IllegalArgumentException if the target is empty or too long, or contains a zero byte
     void symlink(Bytes target, RelativePath path) throws FolderException;
 
-    /// Moves an entry atomically, within this root or into another root of the same type.
+    /// Moves an entry atomically, within this root or into another root of the same class.
     ///
-    /// @throws FolderException [Errno#EXISTS] (mode NO_REPLACE), [Errno#NOT_EMPTY], [Errno#IS_DIRECTORY],
-    ///     [Errno#NOT_DIRECTORY], [Errno#OTHER_DEVICE], [Errno#UNSUPPORTED] (the file system lacks the mode, or a
-    ///     directory would be moved into itself)
+    /// @throws FolderException [Errno#EXISTS] (in mode NO_REPLACE), [Errno#NOT_EMPTY], [Errno#IS_DIRECTORY],
+    ///     [Errno#NOT_DIRECTORY], [Errno#OTHER_DEVICE], or [Errno#UNSUPPORTED] (if the file system does not
+    ///     support the mode, or a directory would be moved into itself)
     void rename(RelativePath source, FolderRoot to, RelativePath target, RenameMode mode) throws FolderException;
 
-    /// Counts a file to the quota of a directory, which must be the same before xfs and ext4 rename the file into
-    /// it.
+    /// Assigns a file to the project quota of a directory. On xfs and ext4, a file can only be renamed into a
+    /// directory if both belong to the same quota.
     ///
     /// @return whether the quota of the file has changed
     default boolean joinQuota(RelativePath file, FolderRoot to, RelativePath directory) throws FolderException {
         return false;
     }
 
-    /// Opens a regular file for writing and closes it, so that programs which watch the folder are notified. Does
-    /// nothing without permission, nor to a program: nobody can start one while it is open for writing.
+    /// Opens a regular file for writing and closes it again, so that programs that watch the folder get an event.
+    /// Does nothing if permission is denied. Skips executables, because they cannot be started while they are
+    /// open for writing.
     default void announce(RelativePath path) throws FolderException {}
 
-    /// Adds a hard link to a file or symlink, in this root or in another one of the same type.
+    /// Creates a hard link to a file or symlink, in this root or in another root of the same class.
     ///
-    /// @throws FolderException [Errno#EXISTS], [Errno#OTHER_DEVICE], [Errno#TOO_MANY_LINKS], [Errno#PERMISSION]
-    ///     for a directory or a file of others
+    /// @throws FolderException [Errno#EXISTS], [Errno#OTHER_DEVICE], [Errno#TOO_MANY_LINKS], or
+    ///     [Errno#PERMISSION] for a directory or a file of another user
     void link(RelativePath existing, FolderRoot to, RelativePath added) throws FolderException;
 
-    /// Changes the owner and permissions of an entry; of a symlink itself, not its target. Set them before
-    /// [#setMtime]. Every operation throws [Errno#NOT_FOUND] also if the path leads to another inode than
-    /// `expected`.
+    /// Returns an object that changes the owner and permissions of an entry. For a symlink, it changes the link
+    /// and not its target. Set the owner and permissions before calling [#setMtime]. Every operation throws
+    /// [Errno#NOT_FOUND] if the path no longer leads to the inode of `expected`.
     Rights rights(RelativePath path, Stamp expected);
 
-    /// Sets the permission bits of a file or directory. Clears the setuid, setgid and sticky bits of a file and
-    /// keeps those of a directory.
+    /// Sets the permission bits of a file or directory. The setuid, setgid and sticky bits are cleared on a file
+    /// and preserved on a directory.
     ///
-    /// @param mode 0 to 0777
+    /// @param mode the permission bits, 0 to 0777
     /// @throws FolderException [Errno#LOOP] for a symlink, which has no mode
     void chmod(RelativePath path, int mode) throws FolderException;
 
-    /// Sets the modification time of an entry; of a symlink itself, not its target. The access time is unchanged.
+    /// Sets the modification time of an entry, and leaves its access time unchanged. For a symlink, it changes
+    /// the link and not its target.
     ///
-    /// @param mtimeNanos nanoseconds since 1970; the file system may round it
+    /// @param mtimeNanos nanoseconds since 1970; the file system may round the value
     void setMtime(RelativePath path, long mtimeNanos) throws FolderException;
 
-    /// The minimum time between two changes of a file that guarantees different [Stamp#ctimeNanos], if the stamp
-    /// was read in between.
+    /// Measures how far apart two changes of a file must be to get different values of [Stamp#ctimeNanos],
+    /// provided that the file is stat'ed between the changes.
     ///
-    /// @param directory for a short-lived test file
-    /// @return nanoseconds; 0 if the times always differ
+    /// @param directory the directory in which a temporary test file is created
+    /// @return the interval in nanoseconds; 0 if two changes always get different times
     default long clockTickNanos(RelativePath directory) throws FolderException {
         return 0;
     }
 
-    /// Makes all writes to the root's file system and to the disks mounted in it durable.
+    /// Makes all writes durable, both on the root's file system and on the disks that are mounted inside the
+    /// root.
     ///
     /// @throws FolderException if a write to these file systems has failed since the root was opened or since the
     ///     last call

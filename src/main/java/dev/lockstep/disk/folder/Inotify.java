@@ -29,15 +29,16 @@ public final class Inotify implements AutoCloseable {
     public static final int UNMOUNT = 0x2000;
     public static final int OVERFLOW = 0x4000;
     public static final int IGNORED = 0x8000;
-    /// A disk was mounted or unmounted somewhere. This is not an event of the kernel.
+    /// A synthetic event, which inotify itself never reports: a file system was mounted or unmounted somewhere.
     public static final int MOUNTS = 0x10000;
 
     public static final int IS_DIRECTORY = 0x40000000;
 
-    /// If [#read] returns fewer events, the kernel had no more; with the longest names an event takes 272 bytes.
+    /// The minimum number of events in a full read buffer, because an event takes at most 272 bytes. If [#read]
+    /// returns fewer events, the kernel's queue has been drained.
     public static final int EVENTS_IN_FULL_READ = Scratch.IO_BYTES / 272;
 
-    /// EBADF.
+    /// The errno EBADF.
     private static final int BAD_DESCRIPTOR = 9;
     private static final int ONLY_DIRECTORY = 0x01000000;
     private static final int EXCEPT_UNLINKED = 0x04000000;
@@ -57,10 +58,10 @@ public final class Inotify implements AutoCloseable {
     private static final int EVENT_BYTES = 16;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /// @param watch  from [#addWatch]; -1 for an event without a watch
-    /// @param mask   combination of the constants above
-    /// @param cookie connects the two events of a rename
-    /// @param name   of an entry in the watched directory; empty for the directory itself
+    /// @param watch the number that [#addWatch] returned; -1 for an event that belongs to no watch
+    /// @param mask a combination of the event constants of this class
+    /// @param cookie links the two events of a rename
+    /// @param name the name of an entry in the watched directory; empty for the directory itself
     public record Event(int watch, int mask, int cookie, Bytes name) {
         public boolean is(int bit) {
             return (mask & bit) != 0;
@@ -70,7 +71,7 @@ public final class Inotify implements AutoCloseable {
     private final ScratchPool scratches = new ScratchPool();
     private final Descriptor events;
     private final Descriptor wake;
-    /// See proc_pid_mountinfo(5). Null if it cannot be opened.
+    /// The open mount table, which is polled for changes, see proc_pid_mountinfo(5). Null if it cannot be opened.
     private final @Nullable Descriptor mounts;
 
     private Inotify(Descriptor events, Descriptor wake, @Nullable Descriptor mounts) {
@@ -79,7 +80,7 @@ public final class Inotify implements AutoCloseable {
         this.mounts = mounts;
     }
 
-    /// @throws FolderException [Errno#TOO_MANY_OPEN] if no instance is left
+    /// @throws FolderException [Errno#TOO_MANY_OPEN] if the limit on inotify instances has been reached
     public static Inotify open() throws FolderException {
         ScratchPool pool = new ScratchPool();
         Scratch scratch = pool.take();
@@ -97,10 +98,10 @@ public final class Inotify implements AutoCloseable {
                 mounts < 0 ? null : new Descriptor(mounts, "mountinfo", pool));
     }
 
-    /// Watches an open directory. The watch remains when the directory is moved.
+    /// Watches an open directory. The watch follows the directory when it is moved.
     ///
-    /// @return the number of the watch; the existing one if the directory is already watched
-    /// @throws FolderException [Errno#NO_SPACE] if no watch is left
+    /// @return the number of the watch, which is the existing number if the directory is already watched
+    /// @throws FolderException [Errno#NO_SPACE] if the limit on inotify watches has been reached
     public int addWatch(DirectoryHandle directory) throws FolderException {
         int number = directory.descriptor().acquire();
         try {
@@ -114,7 +115,7 @@ public final class Inotify implements AutoCloseable {
         return addWatch(PathBytes.of(directory.toAbsolutePath()), directory, MASK);
     }
 
-    /// Watches a directory for [#MOVED_FROM] and [#MOVED_TO] alone.
+    /// Watches a directory only for the rename events [#MOVED_FROM] and [#MOVED_TO].
     public int watchRenames(Path directory) throws FolderException {
         return addWatch(PathBytes.of(directory.toAbsolutePath()), directory, MOVED_FROM | MOVED_TO | ONLY_DIRECTORY);
     }
@@ -135,7 +136,7 @@ public final class Inotify implements AutoCloseable {
         int number = events.acquire();
         Scratch scratch = scratches.take();
         try {
-            // The kernel may have removed it together with its directory.
+            // Errors are ignored, because the kernel may have removed the watch when its directory was deleted.
             long _ = NativeCalls.call(scratch, SystemCall.INOTIFY_RM_WATCH, number, watch);
         } finally {
             scratches.give(scratch);
@@ -145,9 +146,9 @@ public final class Inotify implements AutoCloseable {
 
     /// Waits for events.
     ///
-    /// @param timeoutNanos 0 or less waits without a limit
-    /// @param beforeTaking runs before events leave the kernel's queue
-    /// @return the events in order; empty after a timeout or [#wake]
+    /// @param timeoutNanos the maximum wait; 0 or less waits indefinitely
+    /// @param beforeTaking runs just before the events are taken from the kernel's queue
+    /// @return the events in order; empty after a timeout or a call of [#wake]
     public List<Event> read(long timeoutNanos, Runnable beforeTaking) throws FolderException {
         int number = events.acquire();
         int waker = wake.acquire();
@@ -163,7 +164,7 @@ public final class Inotify implements AutoCloseable {
             if (bytes < 0 && Errno.of((int) -bytes) == Errno.TRY_AGAIN) {
                 return List.of();
             }
-            // An inotify instance has no end of file: 0 bytes mean that the descriptor is invalid.
+            // An inotify instance has no end of file, so a read of 0 bytes means that the descriptor is invalid.
             NativeFolderRoot.require(bytes == 0 ? -BAD_DESCRIPTOR : bytes, "read", "inotify");
             return decode(scratch.io(), bytes);
         } finally {
@@ -176,7 +177,7 @@ public final class Inotify implements AutoCloseable {
         }
     }
 
-    /// Whether the kernel's queue has no event.
+    /// Whether the kernel's event queue is empty.
     public boolean isEmpty() {
         int number = events.acquire();
         Scratch scratch = scratches.take();
@@ -191,8 +192,8 @@ public final class Inotify implements AutoCloseable {
         }
     }
 
-    /// @param numbers of descriptors; the kernel ignores -1
-    /// @return whether the table of mounts has changed
+    /// @param numbers the descriptors to poll; the kernel ignores a descriptor of -1
+    /// @return whether the mount table has changed
     private static boolean poll(Scratch scratch, List<Integer> numbers, long timeoutNanos) throws FolderException {
         MemorySegment struct = scratch.struct();
         for (int i = 0; i < numbers.size(); i++) {

@@ -12,7 +12,7 @@ import java.lang.foreign.MemorySegment;
 final class ListAttributes {
     private static final MemorySegment ACCESS = Arena.global().allocateFrom("system.posix_acl_access");
     private static final MemorySegment DEFAULT = Arena.global().allocateFrom("system.posix_acl_default");
-    /// ERANGE.
+    /// The errno ERANGE, which means that the buffer is too small.
     private static final int TOO_SMALL = 34;
 
     private ListAttributes() {}
@@ -20,12 +20,12 @@ final class ListAttributes {
     /// A system call that reads or writes an extended attribute of an entry.
     @FunctionalInterface
     interface Call {
-        /// @param name  address of the attribute's name
-        /// @param value address of `size` bytes
+        /// @param name the address of the attribute's name
+        /// @param value the address of a buffer of `size` bytes
         long on(long name, long value, long size);
     }
 
-    /// @return in the form of `Stamp.lists`
+    /// Reads the access control lists of an entry, and returns them in the text form of `Stamp.lists`.
     static String read(Scratch scratch, Kind kind, Call get, Object path) throws FolderException {
         AccessList access = read(scratch, ACCESS, get, path);
         AccessList defaults = kind == Kind.DIRECTORY ? read(scratch, DEFAULT, get, path) : AccessList.NONE;
@@ -49,7 +49,7 @@ final class ListAttributes {
         return AccessList.decode(value.asSlice(0, bytes).asByteBuffer());
     }
 
-    /// See [Rights#setLists].
+    /// Sets the mode and the access control lists of an entry, as [Rights#setLists] describes.
     static boolean write(Scratch scratch, Kind kind, int mode, String lists, Call set, Object path)
             throws FolderException {
         AccessLists all = AccessLists.parse(lists);

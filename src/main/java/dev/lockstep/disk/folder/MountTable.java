@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The mounts below a folder, from proc_pid_mountinfo(5). Thread-safe.
+/// Reads the mounts below a folder from the kernel's mount table, see proc_pid_mountinfo(5). Thread-safe.
 final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int POINT = 4;
@@ -20,7 +20,7 @@ final class MountTable {
     private final Path folder;
     private List<Mounted> before;
 
-    /// @param number of the mount
+    /// @param number the kernel's id of the mount
     private record Mounted(String number, RelativePath point) {}
 
     MountTable(Path folder) {
@@ -28,7 +28,8 @@ final class MountTable {
         this.before = mounted();
     }
 
-    /// Whether a file system was mounted or unmounted since the last call.
+    /// Reads the mount table again, and returns whether a file system was mounted or unmounted since the last
+    /// call.
     synchronized boolean refresh() {
         List<Mounted> now = mounted();
         boolean hasChanged = !now.equals(before);

@@ -19,32 +19,34 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The disks mounted on directories of a folder, including those that are away, that is, unmounted or hidden by
-/// another mount. Files on a disk that is away are not treated as deleted, and nothing is placed in its directory.
-/// Thread-safe.
+/// Tracks the disks that are mounted on directories of a folder. A known disk is called "away" while it is
+/// unmounted or hidden by another mount. The files of such a disk are not treated as deleted, and nothing is
+/// written into its directory. Thread-safe.
 public final class MountedDisks {
     private static final int NAMED_MAX = 3;
-    /// A directory in the root of each disk for staged and displaced files. Never replicated.
+    /// The name of the directory, in the root of each disk, that holds staged files and files that were replaced.
+    /// It is never replicated.
     private static final Name HIDDEN = Name.of(".lockstep");
 
     private final @Nullable DiskNumbers numbers;
     private final @Nullable MountTable table;
-    /// Root directories of the known disks.
+    /// The root directories of the known disks.
     private final Set<RelativePath> tops = ConcurrentHashMap.newKeySet();
-    /// Disks that [#takeNew] has not returned yet.
+    /// The newly found disks that [#takeNew] has not returned yet.
     private final Queue<RelativePath> found = new ConcurrentLinkedQueue<>();
 
     private final Map<RelativePath, MountChange> away = new ConcurrentSkipListMap<>();
-    /// Disks that an administrator has given up, until the process ends.
+    /// The missing disks whose loss an administrator has accepted. They are remembered until the process exits.
     private final Set<Map.Entry<RelativePath, MountChange>> accepted = ConcurrentHashMap.newKeySet();
-    /// Staging directories used in this run.
+    /// The staging directories that this process has used.
     private final Set<RelativePath> used = ConcurrentHashMap.newKeySet();
-    /// Root directories of the disks that this node has written to since their last sync.
+    /// The root directories of the disks that this node has written to since their last sync.
     private final Set<RelativePath> written = ConcurrentHashMap.newKeySet();
 
-    /// A directory is on another file system than before. Numbers are those of [Stamp#device].
+    /// Records that a directory is on a different file system than before. The numbers are values of
+    /// [Stamp#device].
     ///
-    /// @param around file system of the parent directory
+    /// @param around the file system of the parent directory
     public record MountChange(long before, long now, long around) {
         private String reason(RelativePath path) {
             return before != around && now == around
@@ -62,12 +64,12 @@ public final class MountedDisks {
         return new MountedDisks(numbers, new MountTable(folder));
     }
 
-    /// For a folder on a single file system.
+    /// Returns an instance without any disks, for a folder that is on a single file system.
     static MountedDisks none() {
         return new MountedDisks(null, null);
     }
 
-    /// Whether a disk is mounted at a directory or below it, or was mounted there and is away.
+    /// Whether a disk is mounted at or below a directory, or was mounted there and is currently missing.
     public boolean isAnyBelow(RelativePath directory) {
         return Stream.concat(tops.stream(), away.keySet().stream()).anyMatch(top -> top.startsWith(directory));
     }
@@ -82,19 +84,21 @@ public final class MountedDisks {
         return table != null && table.refresh();
     }
 
-    /// The current stamp of a recorded directory.
+    /// Returns the current stat data of a directory that is in the folder index, and checks whether its disk is
+    /// still mounted.
     ///
-    /// @param recorded its recorded stamp
-    /// @param around   file system of the parent directory
-    /// @param holdsAny whether the index has entries in it
-    /// @throws FolderException [Errno#OTHER_DEVICE] if the directory's disk is away
+    /// @param recorded the stat data of the directory in the folder index
+    /// @param around the file system of the parent directory
+    /// @param holdsAny whether the folder index has entries in the directory
+    /// @throws FolderException [Errno#OTHER_DEVICE] if the directory's disk is unmounted or hidden by another
+    ///     mount
     public @Nullable Stamp stat(
             FolderRoot root, RelativePath path, Stamp recorded, long around, BooleanSupplier holdsAny)
             throws FolderException {
         Stamp now = root.stat(path);
         if (now != null && isRenumbered(recorded, now)) {
             if (recorded.device() == around) {
-                // A directory of the same disk that was mounted here had no number of its own.
+                // This is a bind mount from the parent's disk, which was recorded without a separate disk number.
                 accepted.add(Map.entry(path, new MountChange(around, now.device(), around)));
             } else if (numbers != null) {
                 numbers.keep(now.device(), recorded.device());
@@ -103,7 +107,8 @@ public final class MountedDisks {
         }
         MountChange change = new MountChange(recorded.device(), now == null ? around : now.device(), around);
         if (isNone(change, now) || !holdsAny.getAsBoolean() || isAccepted(path, change)) {
-            // The disk that was given up may be mounted here again later, and then be unmounted.
+            // If a disk whose loss was accepted is mounted here again, withdraw the acceptance, so that its next
+            // unmount is detected.
             accepted.removeIf(one -> one.getKey().equals(path)
                     && one.getValue().before() == change.now()
                     && change.before() != change.now());
@@ -118,7 +123,8 @@ public final class MountedDisks {
         throw FolderException.of(Errno.OTHER_DEVICE, "look at", path);
     }
 
-    /// Whether it is the same disk with a number of the other type, see [DiskNumbers#MADE].
+    /// Whether both stamps describe the same directory, and only the numbering scheme of its disk has changed.
+    /// See [DiskNumbers#MADE] for the two schemes.
     private static boolean isRenumbered(Stamp recorded, Stamp now) {
         return now.device() != recorded.device()
                 && now.inode() == recorded.inode()
@@ -127,8 +133,9 @@ public final class MountedDisks {
                 && (now.device() < DiskNumbers.MADE || recorded.device() < DiskNumbers.MADE);
     }
 
-    /// Whether the change does not mean an unmounted disk. Unmounting leaves an empty directory, except on some
-    /// file systems that remove it. Overlayfs reports other device numbers for files, but not for directories.
+    /// Whether the change is harmless, that is, not caused by an unmounted disk. Unmounting leaves an empty
+    /// directory behind, except on some file systems that remove the directory. Overlayfs reports different
+    /// device numbers for files, but not for directories.
     private static boolean isNone(MountChange change, @Nullable Stamp now) {
         return change.before() == change.now()
                 || (now == null && change.before() < DiskNumbers.MADE)
@@ -142,10 +149,10 @@ public final class MountedDisks {
                         && one.getValue().now() == change.now());
     }
 
-    /// Whether missing entries count as deleted.
+    /// Decides whether missing entries were deleted, as opposed to being on a disk that is not mounted.
     ///
-    /// @param path   of the outermost missing directory on one file system
-    /// @param change from that file system to the one of the innermost existing parent directory
+    /// @param path the outermost missing directory on one file system
+    /// @param change the change from that file system to the file system of the nearest existing ancestor
     public boolean judgeAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
         boolean isDeletion = change.before() == change.now()
                 || isAccepted(path, change)
@@ -156,7 +163,7 @@ public final class MountedDisks {
         return isDeletion;
     }
 
-    /// Gives up the disks at or below a directory that are away, after an administrator has confirmed it.
+    /// Accepts the loss of the missing disks at or below a directory, after an administrator has confirmed it.
     public void accept(RelativePath directory) {
         away.forEach((path, change) -> {
             if (path.startsWith(directory)) {
@@ -185,10 +192,10 @@ public final class MountedDisks {
         }
     }
 
-    /// The staging directory for a directory on another disk than the folder. It is in the root of that disk and
-    /// created if missing.
+    /// Returns the staging directory for a directory that is on a different disk than the folder. The staging
+    /// directory is in the root of that disk, and is created if it is missing.
     ///
-    /// @param device of the directory
+    /// @param device the disk number of `directory`
     public RelativePath staging(FolderRoot root, RelativePath directory, long device) throws FolderException {
         RelativePath top = directory;
         while (!top.isRoot() && !isTop(root, top)) {
@@ -207,7 +214,7 @@ public final class MountedDisks {
         return hidden;
     }
 
-    /// The staging directories that may have files.
+    /// Returns the staging directories that may contain files.
     public Set<RelativePath> stagingDirectories() {
         return Set.copyOf(used);
     }
@@ -216,10 +223,10 @@ public final class MountedDisks {
         DirectoryHandle open(RelativePath point) throws FolderException;
     }
 
-    /// Makes the writes to all mounted disks durable. Skips those that cannot be opened: any user can mount a file
-    /// system that only he may enter, or whose program has ended, see mount.fuse3(8).
+    /// Makes the writes to all mounted disks durable. Skips disks that cannot be opened, because any user can
+    /// mount a FUSE file system that other users may not enter or whose daemon has exited, see mount.fuse3(8).
     ///
-    /// @throws FolderException also if this node wrote to a disk that has failed since
+    /// @throws FolderException if a sync fails, or if a disk has failed after this node wrote to it
     void sync(Opener opener) throws FolderException {
         for (RelativePath point : points()) {
             boolean isWritten = written.remove(point);
@@ -255,8 +262,8 @@ public final class MountedDisks {
         });
     }
 
-    /// The staging directory of a newly found disk, or null if there is none. It may be missing, or contain files
-    /// of the last run or mount.
+    /// Returns the staging directory of the next newly found disk, or null if there is no new disk. The directory
+    /// may not exist, or may contain files left over from an earlier run or mount.
     public @Nullable RelativePath takeNew() {
         RelativePath top = found.poll();
         return top == null ? null : top.child(HIDDEN);
@@ -267,12 +274,12 @@ public final class MountedDisks {
         return table == null ? List.of() : table.points();
     }
 
-    /// Removes disks whose directory is no longer in the folder.
+    /// Forgets the missing disks whose directory is no longer in the folder.
     public void keepOnly(Predicate<RelativePath> isRecorded) {
         away.keySet().removeIf(path -> !isRecorded.test(path));
     }
 
-    /// Names the disks that are away, to show to the user; null if there are none.
+    /// Returns a message for the user that names up to three missing disks, or null if no disk is missing.
     public @Nullable String reason() {
         return away.isEmpty()
                 ? null
@@ -282,7 +289,7 @@ public final class MountedDisks {
                         .collect(Collectors.joining(", "));
     }
 
-    /// The same for the disk that a path belongs to.
+    /// Returns a message for the user if the disk that contains `path` is missing, and null otherwise.
     public @Nullable String reason(RelativePath path) {
         for (Map.Entry<RelativePath, MountChange> one : away.entrySet()) {
             if (path.startsWith(one.getKey())) {

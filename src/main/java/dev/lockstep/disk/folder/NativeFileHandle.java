@@ -32,12 +32,13 @@ final class NativeFileHandle implements FileHandle {
 
     private static final int SEEK_DATA = 3;
     private static final int SEEK_HOLE = 4;
-    /// ENXIO, of lseek(2) alone.
+    /// The errno ENXIO, by which lseek(2) reports that there is no more data. It means something else for other
+    /// calls.
     private static final int NO_MORE_DATA = 6;
     private static final int DO_NOT_NEED = 4;
 
     static {
-        // The kernel reports a broken lease by SIGIO, which would end the process.
+        // The kernel reports a broken lease with SIGIO, which by default would terminate the process.
         NativeCalls.ignoreSignal(SIGNAL_IO);
     }
 
@@ -57,15 +58,15 @@ final class NativeFileHandle implements FileHandle {
         this.numbers = numbers;
     }
 
-    /// Opens the regular file that `place` refers to.
+    /// Opens the regular file that the `O_PATH` descriptor `place` refers to.
     ///
-    /// @param access flags; 0 for reading
+    /// @param access the open flags; 0 opens the file for reading
     /// @return a descriptor, or a negated errno
     static int reopen(Scratch scratch, int place, int access) {
         return open(scratch, place, scratch.putDescriptor(place), access);
     }
 
-    /// Opens without blocking, and without changing the access time if that is permitted.
+    /// Opens a file without blocking. The access time is preserved if the process is permitted to do so.
     static int open(Scratch scratch, int directory, long name, int access) {
         int flags = access | OpenFlags.NONBLOCK | OpenFlags.CLOSE_ON_EXEC;
         int number = NativeCalls.openat(scratch, directory, name, flags | OpenFlags.NO_ACCESS_TIME, 0);
@@ -88,7 +89,7 @@ final class NativeFileHandle implements FileHandle {
         return ProcWriters.programs(deviceStamp());
     }
 
-    /// With the kernel's device number.
+    /// Returns the stat data with the kernel's device number instead of Lockstep's stable disk number.
     Stamp deviceStamp() throws FolderException {
         return stamp(Statx::stamp);
     }
@@ -213,7 +214,7 @@ final class NativeFileHandle implements FileHandle {
         return bytes;
     }
 
-    /// The offset of the next data or hole at or after `offset`; `end` if there is none.
+    /// Returns the offset of the next data or the next hole at or after `offset`, or `end` if there is none.
     private long seek(int what, long offset, long end) throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
@@ -222,7 +223,7 @@ final class NativeFileHandle implements FileHandle {
             if (found == -NO_MORE_DATA) {
                 return end;
             }
-            // File systems without this call report everything as data.
+            // If the file system cannot seek to holes, the whole file is treated as data.
             boolean isUnknown = found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED;
             return isUnknown ? (what == SEEK_DATA ? offset : end) : clamped(found, end);
         } finally {
@@ -441,7 +442,7 @@ final class NativeFileHandle implements FileHandle {
         }
     }
 
-    /// Closing the handle releases the lease, too.
+    /// Releases the lease. Closing the handle also releases it.
     private void release() throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();

@@ -29,11 +29,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A folder on Linux. Every operation resolves the parent of its path from the open descriptor by openat2(2),
-/// without leaving the folder or following symlinks; on older kernels, component by component.
+/// A folder on Linux. Every operation uses openat2(2) to resolve the parent of its path from the open descriptor,
+/// without leaving the folder or following symlinks. On older kernels, it resolves one path component at a time.
 ///
-/// Calls block their platform thread, or the carrier of their virtual thread, while the disk works: use a platform
-/// thread for syncs and large copies.
+/// While a call waits for the disk, it blocks its platform thread or the carrier of its virtual thread. Use a
+/// platform thread for syncs and large copies.
 public final class NativeFolderRoot implements FolderRoot {
     private static final int REMOVE_DIRECTORY = 0x200;
     private static final int WORKING_DIRECTORY = -100;
@@ -59,14 +59,14 @@ public final class NativeFolderRoot implements FolderRoot {
         this.disks = MountedDisks.below(location, numbers);
     }
 
-    /// Opens an existing directory. Symlinks in `dir` itself are resolved once, now.
+    /// Opens an existing directory. Symlinks in the path `dir` are resolved only once, during this call.
     ///
     /// @throws FolderException [Errno#NOT_FOUND], [Errno#NOT_DIRECTORY], [Errno#PERMISSION]
     public static NativeFolderRoot open(Path dir) throws FolderException {
         return open(dir, true);
     }
 
-    /// @param isKernelWalking false to use the method for kernels without openat2(2)
+    /// @param isKernelWalking false to force the fallback for kernels without openat2(2)
     static NativeFolderRoot open(Path dir, boolean isKernelWalking) throws FolderException {
         ScratchPool scratches = new ScratchPool();
         Scratch scratch = scratches.take();
@@ -111,7 +111,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// The stamp of the root, with the kernel's device number.
+    /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
+    /// number.
     private Stamp deviceStamp() throws FolderException {
         return within(scratch -> {
             require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
@@ -184,7 +185,7 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// An id of the file system that contains a directory; 0 if it only has a device number.
+    /// Returns the id of the file system that contains a directory, or 0 if that id is merely its device number.
     private long fileSystemId(RelativePath path) throws FolderException {
         return within(scratch -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
@@ -437,7 +438,7 @@ public final class NativeFolderRoot implements FolderRoot {
     public void rename(RelativePath source, FolderRoot to, RelativePath target, RenameMode mode)
             throws FolderException {
         NativeFolderRoot other = nativeRoot(to);
-        // Moving a directory changes its entry `..`, so the directory itself must be writable.
+        // Moving a directory changes its `..` entry, so the moved directory itself must also be writable.
         ClosedDirectories.pass(
                 () -> actOnTwo("rename", SystemCall.RENAMEAT2, source, other, target, mode.flags()),
                 () -> List.of(
@@ -449,7 +450,8 @@ public final class NativeFolderRoot implements FolderRoot {
         other.renamed(target);
     }
 
-    /// The path may lead to another directory now.
+    /// Closes the calling thread's cached descriptors at and below `path`, which may now lead to a different
+    /// directory.
     private void renamed(RelativePath path) {
         OpenDirectories open = kept.get(Thread.currentThread());
         if (open != null) {
@@ -475,7 +477,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// Samba marks ordinary documents as executable, so the first bytes decide.
+    /// Whether the entry is a regular file and not a script or an ELF program. The first bytes of the file
+    /// decide, because Samba marks ordinary documents as executable.
     private boolean isFileButNoProgram(Stamp stamp, RelativePath path) {
         if (stamp.kind() != Kind.FILE || (stamp.mode() & 0111) == 0) {
             return stamp.kind() == Kind.FILE;
@@ -536,9 +539,9 @@ public final class NativeFolderRoot implements FolderRoot {
         T on(Scratch scratch, int place, Stamp stamp) throws FolderException;
     }
 
-    /// Opens an entry of any type without access to its content, and runs an action on it.
+    /// Opens an entry of any type with `O_PATH`, which gives no access to its content, and runs an action on it.
     ///
-    /// @param expected the inode that the path must lead to; null for any
+    /// @param expected the inode that the path must lead to, or null to accept any inode
     <T> T atPlace(String operation, RelativePath path, @Nullable Stamp expected, AtName<T> action)
             throws FolderException {
         return within(scratch -> {
@@ -557,7 +560,10 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// @param result of a call that may lack permission, or support by the file system
+    /// Returns false if a system call failed because permission was denied or the file system does not support
+    /// it. Throws for any other failure.
+    ///
+    /// @param result the result of the system call
     static boolean isAllowed(long result, String operation, Object path) throws FolderException {
         Errno errno = result < 0 ? Errno.of((int) -result) : null;
         if (errno == Errno.PERMISSION || errno == Errno.UNSUPPORTED) {
@@ -621,7 +627,7 @@ public final class NativeFolderRoot implements FolderRoot {
         long on(int parent);
     }
 
-    /// Runs a call with a scratch, and keeps the root open during the call.
+    /// Runs a call with a scratch buffer, and keeps the root open until the call has finished.
     private <T extends @Nullable Object> T within(Call<T> call) throws FolderException {
         descriptor.acquire();
         Scratch scratch = scratches.take();
@@ -663,7 +669,7 @@ public final class NativeFolderRoot implements FolderRoot {
         }));
     }
 
-    /// Opens the parent of `path` and runs `action` there.
+    /// Opens the parent directory of `path`, and runs `action` with its descriptor.
     ///
     /// @return the result of `action`, or the negated errno if the parent cannot be opened
     private long atParent(Scratch scratch, RelativePath path, AtParent action) {

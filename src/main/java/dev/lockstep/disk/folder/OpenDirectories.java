@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/// Directories that one thread keeps open between its calls, which saves resolving their paths. If one is renamed
-/// meanwhile, the calls still act on it.
+/// A cache of the directories that one thread keeps open between its calls, so that their paths are not resolved
+/// again. If a cached directory is renamed, calls with the old path still act on that directory.
 final class OpenDirectories {
     private static final int KEPT_MAX = 16;
     private static final long KEPT_NANOS_MAX = 50_000_000;
@@ -18,7 +18,7 @@ final class OpenDirectories {
     private final ScratchPool scratches;
     private final Map<RelativePath, Integer> descriptors = new LinkedHashMap<>();
     private long firstNanos;
-    /// Number of calls in progress: a rename uses two directories at once.
+    /// The number of calls in progress. It can exceed 1 because a rename uses two directories at the same time.
     private int users;
 
     OpenDirectories(ScratchPool scratches) {
@@ -29,8 +29,8 @@ final class OpenDirectories {
         long in(int directory);
     }
 
-    /// @param opener returns a descriptor or a negated errno
-    /// @return the result of `action`, or that errno
+    /// @param opener opens the directory, and returns a descriptor or a negated errno
+    /// @return the result of `action`, or the negated errno if the directory cannot be opened
     long act(RelativePath directory, ToIntFunction<RelativePath> opener, Action action) {
         boolean isOld = !descriptors.isEmpty() && System.nanoTime() - firstNanos > KEPT_NANOS_MAX;
         if (users == 0 && (isOld || descriptors.size() >= KEPT_MAX)) {
@@ -53,7 +53,7 @@ final class OpenDirectories {
         }
     }
 
-    /// The path may lead to another directory now.
+    /// Closes the cached directories at and below `path`, because the path may now lead to a different directory.
     void forget(RelativePath path) {
         for (Iterator<Map.Entry<RelativePath, Integer>> all =
                         descriptors.entrySet().iterator();

@@ -23,7 +23,7 @@ enum OwnAttribute {
         this.noun = noun;
     }
 
-    /// @return null if there is none, or the file system has no extended attributes
+    /// @return null if the attribute is not set, or the file system does not support extended attributes
     @Nullable
     Bytes read(Scratch scratch, int directory, Path location) throws FolderException {
         MemorySegment text = scratch.io();

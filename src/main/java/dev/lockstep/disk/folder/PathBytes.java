@@ -5,7 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Converts a [Path] to bytes. Its text may lose some of them; its percent-encoded form does not.
+/// Converts a [Path] to its raw bytes. The conversion uses the percent-encoded URI of the path, because the
+/// string form can lose bytes.
 public final class PathBytes {
     private PathBytes() {}
 

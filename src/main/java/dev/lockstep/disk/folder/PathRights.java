@@ -10,9 +10,9 @@ import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
 
-/// [Rights] of the entry at a path of a [NativeFolderRoot].
+/// Implements [Rights] for an entry that is identified by its path in a [NativeFolderRoot].
 ///
-/// @param expected the only inode that may be changed
+/// @param expected the stat data of the only inode that may be changed
 record PathRights(NativeFolderRoot root, RelativePath path, Stamp expected) implements Rights {
     private static final int WORKING_DIRECTORY = -100;
 
@@ -70,7 +70,7 @@ record PathRights(NativeFolderRoot root, RelativePath path, Stamp expected) impl
         });
     }
 
-    /// @param place descriptor of the entry
+    /// @param place an `O_PATH` descriptor of the entry
     static void chmod(Scratch scratch, int place, Stamp stamp, int mode, RelativePath path) throws FolderException {
         NativeFolderRoot.requirePermissionBits(mode);
         if (stamp.kind() == Kind.SYMLINK) {
@@ -82,7 +82,8 @@ record PathRights(NativeFolderRoot root, RelativePath path, Stamp expected) impl
     private static void setAllBits(Scratch scratch, int place, int all, RelativePath path) throws FolderException {
         long done = NativeCalls.call(scratch, SystemCall.FCHMODAT2, place, scratch.putNothing(), all, Statx.EMPTY_PATH);
         if (done < 0 && Errno.of((int) -done) == Errno.UNSUPPORTED) {
-            // Kernels before 6.6 and some seccomp filters do not support this call.
+            // Fall back to fchmodat(2), because kernels before 6.6 and some seccomp filters do not support
+            // fchmodat2.
             done = NativeCalls.call(
                     scratch, SystemCall.FCHMODAT, WORKING_DIRECTORY, scratch.putDescriptor(place), all, 0);
         }

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds out from proc(5) whether a process has a file open for writing, for file systems without leases. Takes
-/// milliseconds, because it reads the open files of all processes.
+/// Uses proc(5) to find out whether a process has a file open for writing. This is the fallback for file systems
+/// without leases. A search takes milliseconds, because it reads the open files of all processes.
 final class ProcWriters {
     private static final Path PROC = Path.of("/proc");
     private static final int ACCESS_MODE = 3;
@@ -23,13 +23,13 @@ final class ProcWriters {
     enum Found {
         NONE,
         SOME,
-        /// None was found, but processes of other users could not be read.
+        /// No writer was found, but the processes of other users could not be inspected.
         UNKNOWN
     }
 
     private ProcWriters() {}
 
-    /// @param file a regular file
+    /// @param file the stat data of a regular file
     static Found of(Stamp file) {
         Found found = Found.NONE;
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
@@ -46,10 +46,10 @@ final class ProcWriters {
         }
     }
 
-    /// The processes that have a regular file open for writing, each as "name (pid 123)". Those that cannot be read are
-    /// left out.
+    /// Returns the processes that have a regular file open for writing, each in the form "name (pid 123)".
+    /// Processes that cannot be inspected are omitted.
     ///
-    /// @param file with the kernel's device number
+    /// @param file the stat data of the file, with the kernel's device number
     static List<String> programs(Stamp file) {
         List<String> programs = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
@@ -61,7 +61,7 @@ final class ProcWriters {
                 }
             }
         } catch (IOException | UncheckedIOException | java.nio.file.DirectoryIteratorException ended) {
-            // The names are only an explanation.
+            // The names are only used in a message, so an incomplete list is acceptable.
         }
         return programs;
     }
@@ -74,7 +74,8 @@ final class ProcWriters {
         } catch (AccessDeniedException foreign) {
             return Found.UNKNOWN;
         } catch (IOException | java.nio.file.DirectoryIteratorException unreadable) {
-            // A process that has just ended fails with the same error as one without permission.
+            // Reading a process that has just exited fails with the same error as reading a process without
+            // permission.
             return Files.exists(process.resolve("exe")) ? Found.UNKNOWN : Found.NONE;
         }
     }
@@ -120,7 +121,8 @@ final class ProcWriters {
         return true;
     }
 
-    /// On some file systems, the device in this file differs from that of stat(2), so only the inode is compared.
+    /// Checks whether a process has a shared writable mapping of the file. Only the inode is compared, because on
+    /// some file systems the device in `/proc/PID/maps` differs from the device that stat(2) reports.
     private static boolean maps(Path process, Stamp file) throws IOException {
         String inode = Long.toUnsignedString(file.inode());
         for (String line : lines(process.resolve("maps"))) {

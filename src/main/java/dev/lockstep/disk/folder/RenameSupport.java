@@ -5,30 +5,32 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.linux.Errno;
 import org.jspecify.annotations.Nullable;
 
-/// Whether files can be renamed from a staging directory into a folder.
+/// Describes how files can be renamed from a staging directory into a folder.
 public enum RenameSupport {
-    /// In every [RenameMode].
+    /// Files can be renamed in every [RenameMode].
     FULL,
-    /// By rename(2) only, as on most FUSE and network file systems.
+    /// Only a plain rename(2) works, as on most FUSE and network file systems.
     PLAIN,
-    /// Not at all: the two are on one mount, but in two btrfs subvolumes, or the folder has a quota of its own.
+    /// No rename works, although both directories are on the same mount. They are in different btrfs subvolumes,
+    /// or the folder has its own quota.
     OTHER_PART,
-    /// Not at all: the two are on different mounts.
+    /// No rename works, because the two directories are on different mounts.
     OTHER_DEVICE;
 
     public boolean isPossible() {
         return this == FULL || this == PLAIN;
     }
 
-    /// Tests this with two short-lived files, one of them under the reserved name [FolderRoot#PROBE] in `folder`:
-    /// btrfs, xfs and ext4 look at the file before they refuse.
+    /// Determines the support by renaming two temporary files to the reserved name [FolderRoot#PROBE] in
+    /// `folder`. Real files are needed because btrfs, xfs and ext4 look up the file before they refuse a rename.
     public static RenameSupport of(FolderRoot state, RelativePath staging, FolderRoot folder) throws FolderException {
         return of(state, staging, folder, FolderRoot.PROBE);
     }
 
-    /// Tests this within a directory that nothing has been staged for, in a short-lived directory.
+    /// Determines the support for renames inside a directory that has no staging directory yet. The test uses a
+    /// temporary subdirectory.
     ///
-    /// @throws FolderException if no files can be made there
+    /// @throws FolderException if files cannot be created in the directory
     public static RenameSupport within(FolderRoot folder) throws FolderException {
         if (folder.stat(FolderRoot.PROBE) == null) {
             folder.mkdir(FolderRoot.PROBE, 0700);
@@ -51,7 +53,7 @@ public enum RenameSupport {
             Errno refusal = refusal(state, first, folder, target, RenameMode.NO_REPLACE);
             if (refusal == Errno.OTHER_DEVICE) {
                 removeIfThere(state, first);
-                // For a missing file, the kernel compares only the mounts.
+                // If the source file is missing, the kernel fails with EXDEV only if the two mounts differ.
                 boolean isOneMount = refusal(state, first, folder, target, RenameMode.NO_REPLACE) == Errno.NOT_FOUND;
                 return isOneMount ? OTHER_PART : OTHER_DEVICE;
             }

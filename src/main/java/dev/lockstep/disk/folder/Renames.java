@@ -6,25 +6,27 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 
-/// Renames files into and in the folder by the modes of renameat2(2), or by the next best calls where the file
-/// system lacks them, as most FUSE and network file systems do. Private files, outside the folder, have names that
-/// only this node uses: a plain rename to or from them replaces nothing.
+/// Renames files into the folder and within it, using the modes of renameat2(2). Most FUSE and network file
+/// systems do not support these modes, and there the closest alternative calls are used.
+///
+/// A "private" file is a file outside the folder whose name only this node uses. A plain rename to or from a
+/// private name therefore cannot replace another program's file.
 public final class Renames {
     private Renames() {}
 
-    /// Finds a free private name.
+    /// Finds an unused private name that can hold a file temporarily.
     public interface Between {
         Location find() throws IOException;
     }
 
-    /// Returns a user's file to a path in the folder, or to a name beside it.
+    /// Moves a user's file back to a path in the folder, or to another name in the same directory.
     public interface Owner {
         void giveBack(Location file, RelativePath path) throws IOException;
     }
 
-    /// Gives a private file a name in the folder.
+    /// Moves a private file to an unused name in the folder.
     ///
-    /// @return false if the file system lacks the mode, and other calls were made
+    /// @return false if the file system does not support `NO_REPLACE`, so that a fallback was used
     /// @throws FolderException [Errno#EXISTS] if the name is taken
     public static boolean toFree(Location hidden, Location to) throws FolderException {
         try {
@@ -43,7 +45,8 @@ public final class Renames {
         }
     }
 
-    /// link(2) never replaces a file. Until the private name is removed, the file has both.
+    /// Moves a file with link(2), which never replaces the target. The file has both names until the private name
+    /// is removed.
     private static void link(Location hidden, Location to) throws FolderException {
         try {
             hidden.root().link(hidden.path(), to.root(), to.path());
@@ -51,15 +54,16 @@ public final class Renames {
             if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
                 throw refused;
             }
-            // There are no hard links, as on exFAT. Then a file that a program makes between the next two calls is
-            // replaced.
+            // The file system has no hard links, like exFAT. This fallback has a race: a file that a program
+            // creates between its stat and its rename is replaced.
             overNothing(hidden, to);
             return;
         }
         hidden.root().unlink(hidden.path());
     }
 
-    /// Renames if the target is free. A directory that is made there meanwhile is replaced only while it is empty.
+    /// Renames an entry after checking that the target does not exist. A directory that is created at the target
+    /// in between is replaced only if it is still empty.
     private static void overNothing(Location from, Location to) throws FolderException {
         if (to.root().stat(to.path()) != null) {
             throw FolderException.of(Errno.EXISTS, "rename to", to.path());
@@ -67,7 +71,7 @@ public final class Renames {
         from.root().rename(from.path(), to.root(), to.path(), RenameMode.REPLACE);
     }
 
-    /// Moves an entry of the folder to a free path, which may be private.
+    /// Moves an entry of the folder to an unused path, which may be a private name.
     ///
     /// @throws FolderException [Errno#EXISTS] if the path is taken
     public static void move(Location from, Location to, Between between) throws IOException {
@@ -82,7 +86,8 @@ public final class Renames {
             } else if (!to.isInFolder() || kind(from) == Kind.DIRECTORY) {
                 overNothing(from, to);
             } else {
-                // Not linked first: removing the old name could then remove a file that a program has just saved.
+                // The file moves through a private name. If it were hard-linked to the target instead, unlinking
+                // the old name could remove a file that a program has just saved there.
                 Location hidden = between.find();
                 from.root().rename(from.path(), hidden.root(), hidden.path(), RenameMode.REPLACE);
                 try {
@@ -95,14 +100,15 @@ public final class Renames {
         }
     }
 
-    /// Exchanges a file in the folder with a private one. Without the mode, the name is free for a moment: a rename
-    /// over the old file could replace another one that a program has just saved there.
+    /// Swaps a file in the folder with a private file. If the file system cannot swap atomically, the name in the
+    /// folder briefly does not exist. A plain rename over the old file would avoid that gap, but could destroy a
+    /// file that a program has just saved there.
     ///
-    /// @param between a free private name
-    /// @param owner   returns the old file to the folder if a program takes the name in that moment
+    /// @param between an unused private name
+    /// @param owner moves the old file back into the folder if a program takes the name during the gap
     public static void exchange(Location shown, Location hidden, Location between, Owner owner) throws IOException {
         try {
-            // In this direction the last event under the name is MOVED_TO, not MOVED_FROM.
+            // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
             exchange(shown, hidden);
         } catch (FolderException refused) {
             if (refused.errno() != Errno.UNSUPPORTED) {
@@ -141,7 +147,8 @@ public final class Renames {
         }
     }
 
-    /// Whether the rename failed because the target's directory has a quota of its own, which now counts the file.
+    /// Assigns the file to the quota of the target directory if the rename may have failed because of that quota.
+    /// Returns whether the file's quota has changed, so that a retry can succeed.
     private static boolean joinsQuota(FolderException refused, Location hidden, Location to) throws FolderException {
         return refused.errno() == Errno.OTHER_DEVICE
                 && hidden.root().joinQuota(hidden.path(), to.root(), to.path().parent());

@@ -10,14 +10,14 @@ import java.lang.foreign.ValueLayout;
 
 /// Reads `struct statx` (statx(2)), which has the same layout on all architectures.
 final class Statx {
-    /// AT_EMPTY_PATH: refers to the descriptor itself.
+    /// AT_EMPTY_PATH, which makes a call act on the descriptor itself.
     static final int EMPTY_PATH = 0x1000;
 
     static final int NO_FOLLOW = 0x100;
 
     private static final int BIRTH = 0x800;
-    /// STATX_MNT_ID and STATX_MNT_ID_UNIQUE. Unique ids are never reused; kernels before 6.8 support only the
-    /// first.
+    /// STATX_MNT_ID and STATX_MNT_ID_UNIQUE. Unique mount ids are never reused. Kernels before 6.8 support only
+    /// STATX_MNT_ID.
     private static final int MOUNT = 0x1000 | 0x4000;
 
     private static final int UNIQUE_MOUNT = 0x4000;
@@ -28,7 +28,7 @@ final class Statx {
 
     private Statx() {}
 
-    /// Fills [Scratch#struct()].
+    /// Reads the stat data of `path` into [Scratch#struct()].
     static int read(Scratch scratch, int directory, long path) {
         return (int) NativeCalls.call(
                 scratch,
@@ -41,7 +41,8 @@ final class Statx {
                 0);
     }
 
-    /// Fills [Scratch#struct()] from an open descriptor; overwrites the scratch's path.
+    /// Reads the stat data of an open descriptor into [Scratch#struct()]. Overwrites the path buffer of the
+    /// scratch.
     static int readOpen(Scratch scratch, int descriptor) {
         return (int) NativeCalls.call(
                 scratch,
@@ -59,7 +60,7 @@ final class Statx {
         return (statx.get(ValueLayout.JAVA_INT, 0) & MOUNT) == 0 ? 0 : statx.get(ValueLayout.JAVA_LONG, 144);
     }
 
-    /// Like [#mount]; 0 on kernels before 6.8.
+    /// Like [#mount], but returns only an id that is never reused. Returns 0 on kernels before 6.8.
     static long uniqueMount(MemorySegment statx) {
         return (statx.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT) == 0 ? 0 : mount(statx);
     }
@@ -68,13 +69,13 @@ final class Statx {
         return (statx.get(ValueLayout.JAVA_LONG, 8) & TOP_OF_MOUNT) != 0;
     }
 
-    /// The kernel's device number: the major number times 2^32 plus the minor one.
+    /// Returns the kernel's device number, computed as the major number times 2^32 plus the minor number.
     static long device(MemorySegment statx) {
         return Integer.toUnsignedLong(statx.get(ValueLayout.JAVA_INT, 136)) << 32
                 | Integer.toUnsignedLong(statx.get(ValueLayout.JAVA_INT, 140));
     }
 
-    /// With the kernel's device number.
+    /// Converts a `struct statx` to a stamp that has the kernel's device number.
     static Stamp stamp(MemorySegment statx) {
         return stamp(statx, device(statx));
     }
@@ -112,8 +113,8 @@ final class Statx {
         return seconds * NANOS + nanosOfSecond;
     }
 
-    /// Writes two `struct timespec` for utimensat(2): the first leaves the access time unchanged, the second is
-    /// `mtimeNanos`.
+    /// Writes the two `struct timespec` values for utimensat(2). The first value leaves the access time
+    /// unchanged, and the second sets the modification time to `mtimeNanos`.
     static long putMtime(Scratch scratch, long mtimeNanos) {
         MemorySegment times = scratch.struct();
         times.set(ValueLayout.JAVA_LONG, 0, 0);

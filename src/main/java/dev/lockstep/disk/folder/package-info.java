@@ -1,5 +1,6 @@
-/// One folder on this disk. In: relative paths (names are bytes). Out: stamps, listings, open files, and changes that
-/// never follow a symlink.
+/// Provides access to the files of one folder on the local disk. Callers pass relative paths, whose names are raw
+/// bytes. They get back stat data, directory listings, open files and inotify events. No operation follows a
+/// symlink.
 ///
 /// May use `folder.metadata` and `linux`.
 @NullMarked

@@ -24,20 +24,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Finds lines that are valid in gitignore(5) but match nothing, because the author assumed another syntax, or pasted
-/// an invisible character. The lines are not reinterpreted, only reported together with the correct form.
+/// Finds ignore rules that are valid in gitignore(5) but match nothing, because the author assumed a different
+/// syntax or pasted an invisible character. Such a rule is never reinterpreted. It is only reported, together
+/// with a suggested correction.
 public final class DoubtfulRules {
     private static final int DOUBTS_MAX = 20;
     private static final int CHECKED_EVERY = 256;
 
     private static final Charset WESTERN = Charset.forName("windows-1252");
-    /// Trailing blanks, which are ignored unless escaped by a backslash.
+    /// Matches trailing spaces, which have no effect in a rule unless a backslash escapes them.
     private static final Pattern TRAILING = Pattern.compile("(?<!\\\\) +$");
     private static final Pattern COMMENT = Pattern.compile("(?<rule>.*\\S)\\s+#(?!\\d).*");
     private static final Pattern QUOTED =
             Pattern.compile("[\"'`\\u00ab\\u2018-\\u201f](?<rule>.+)[\"'`\\u00bb\\u2018-\\u201f]");
     private static final Pattern BRACES = Pattern.compile("(?<before>.*)\\{(?<inside>[^{}]*,[^{}]*)}(?<after>.*)");
-    /// Empty components between two names. At the start of a line, `//` is a comment in other languages.
+    /// Matches an empty or `.` component inside a path. A leading `//` is excluded, because the author probably
+    /// meant it as a comment.
     private static final Pattern EMPTY_STEP = Pattern.compile("(?<=[^/])/(\\./|/)+");
     private static final Pattern REGULAR = Pattern.compile("\\^.*|.*\\$|.*\\\\\\..*");
     private static final Pattern BACKSLASH = Pattern.compile(".*\\\\[\\p{L}\\p{N}].*");
@@ -48,10 +50,11 @@ public final class DoubtfulRules {
 
     /// A suspicious line and its probable meaning.
     ///
-    /// @param reason  why the line does not match the files that it seems to name
-    /// @param right   the correct lines
-    /// @param meant   rules that match these files
-    /// @param isClear whether the form alone is proof; otherwise `meant` must match a file
+    /// @param reason why the line does not match the files that it seems to name
+    /// @param right the suggested replacement lines
+    /// @param meant rules that match the files that the author probably meant
+    /// @param isClear whether the syntax alone proves the mistake; otherwise the line is reported only if `meant`
+    ///     matches a file
     private record Doubt(Rule rule, String reason, List<String> right, List<Rule> meant, boolean isClear) {
         static Doubt of(Rule rule, String reason, List<String> right, boolean isClear) {
             return new Doubt(rule, reason, right, rules(rule, right), isClear);
@@ -66,10 +69,11 @@ public final class DoubtfulRules {
         }
     }
 
-    /// Searches the folder for files that the lines match after all.
+    /// Returns warnings about suspicious rules. The folder is searched first, and a rule that does match a file
+    /// is not reported.
     ///
-    /// @param patience time limit of the search; rules that are undecided by then are reported as a question
-    /// @return one line for the user about each rule
+    /// @param patience the time limit of the search; if it expires, the warnings are phrased as questions
+    /// @return one line of text for the user about each reported rule
     public static List<String> find(IgnoreRules rules, FolderRoot root, Duration patience) {
         List<Doubt> doubts = new ArrayList<>();
         for (Rule rule : rules.rules()) {
@@ -89,12 +93,13 @@ public final class DoubtfulRules {
                 .toList();
     }
 
-    /// How a pattern was probably meant.
+    /// A suggested replacement for a pattern that is probably a mistake.
     ///
     /// @param reason why the pattern does not match the files that it seems to name
     public record Correction(List<String> lines, String reason) {}
 
-    /// Judges one pattern by its form alone, without a folder.
+    /// Checks only the syntax of one pattern, without searching a folder, and suggests a correction if it finds a
+    /// mistake.
     public static Optional<Correction> correction(String pattern) {
         return IgnoreRules.parse(Bytes.utf8(pattern)).rules().stream()
                 .filter(rule -> rule.withoutInvisibleEnd().isEmpty())
@@ -115,7 +120,7 @@ public final class DoubtfulRules {
                 + right + " (" + doubt.reason() + ")";
     }
 
-    // --- forms ---
+    // --- common mistakes ---
 
     private static Optional<Doubt> doubt(Rule rule, Path folder) {
         Bytes bytes = rule.bytes();
@@ -145,7 +150,8 @@ public final class DoubtfulRules {
         return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
     }
 
-    /// Names may have such characters, but hardly begin with one.
+    /// Detects invisible characters in a rule. File names can contain such characters but rarely begin with one,
+    /// so only a leading invisible character proves a mistake.
     private static Optional<Doubt> invisible(Rule rule, String text) {
         String ordinary = SavedText.withOrdinarySpaces(text).strip();
         boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
@@ -202,7 +208,8 @@ public final class DoubtfulRules {
                 : Optional.empty();
     }
 
-    /// The corrected line may contain a second mistake.
+    /// Builds the suggestion for a line. The corrected text is checked again, because it may contain a second
+    /// mistake.
     private static Optional<Doubt> right(Rule rule, String reason, String text, Path folder) {
         List<String> right = misread(rule, text, folder)
                 .or(() -> several(rule, text).filter(Doubt::isClear))
@@ -211,7 +218,8 @@ public final class DoubtfulRules {
         return Optional.of(Doubt.of(rule, reason, right, true));
     }
 
-    /// Several names on one line. A single name may contain blanks and commas, too.
+    /// Detects several patterns on one line. This is not always a mistake, because a single name may also contain
+    /// spaces and commas.
     private static Optional<Doubt> several(Rule rule, String text) {
         List<String> parts = Arrays.stream(BETWEEN.split(text))
                 .filter(part -> !part.isEmpty())
@@ -225,7 +233,8 @@ public final class DoubtfulRules {
                 : Optional.of(Doubt.of(rule, "a line is one rule", parts, clear > 1 || anchored > 1));
     }
 
-    /// Unicode encodes many letters in two ways that look the same.
+    /// Detects accented letters that may be normalized differently on disk. Unicode can encode many letters in
+    /// two ways (NFC and NFD) that look the same.
     private static Optional<Doubt> otherLetters(Rule rule, String text) {
         String composed = Normalizer.normalize(text, Normalizer.Form.NFC);
         String apart = Normalizer.normalize(text, Normalizer.Form.NFD);
@@ -242,15 +251,15 @@ public final class DoubtfulRules {
 
     // --- search ---
 
-    /// Searches the folder breadth-first, without ignored directories.
+    /// Searches the folder breadth-first, and skips the contents of ignored directories.
     private static final class Search {
         private final IgnoreRules rules;
         private final FolderRoot root;
         private final List<Doubt> doubts;
         private final long deadlineNanos;
-        /// By position of the rule: whether the line matches a file.
+        /// One bit for each suspicious rule, which is set if the rule matches a file as it is written.
         private final BitSet matching = new BitSet();
-        /// By position of the rule: whether there is a file that the line seems to name.
+        /// One bit for each suspicious rule, which is set if a file exists that the author probably meant.
         private final BitSet missing = new BitSet();
         private boolean isWhole;
 

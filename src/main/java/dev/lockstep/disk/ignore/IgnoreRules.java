@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.eclipse.jgit.ignore.FastIgnoreRule;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of a `.lockstepignore`, in the syntax of gitignore(5). Immutable.
+/// The rules of a `.lockstepignore` file, in the syntax of gitignore(5). Immutable.
 ///
 /// Rules and names are compared as bytes, as git does: `?` matches one byte, and no encoding is assumed. Names
 /// that are not valid UTF-8 are matched like others.
@@ -36,32 +36,36 @@ public final class IgnoreRules implements IgnoredPaths {
     public static final int BYTES_MAX = 32 << 10;
     public static final IgnoreRules NONE = new IgnoreRules(List.of(), List.of());
 
-    /// The matcher's time grows exponentially with the number of asterisks in one path component.
+    /// The maximum number of asterisks in one path component. The matching time grows exponentially with this
+    /// number.
     static final int ASTERISKS_MAX = 3;
 
     static final int RULES_MAX = 1000;
     private static final int ANY_DEPTH_MAX = 4;
     private static final Pattern SLASH = Pattern.compile("/");
-    /// From the first bracket to the last one, or to the end.
+    /// Matches the character classes of a rule: the text from the first `[` to the last `]`, or to the end if
+    /// there is no `]`.
     private static final Pattern CLASSES = Pattern.compile("\\[(.*]|.*)", Pattern.DOTALL);
 
     private static final Pattern NOT_LITERAL = Pattern.compile("[^A-Za-z0-9._~-]");
 
     private final List<Rule> rules;
     private final List<String> problems;
-    /// Files come a directory at a time.
+    /// Caches the result for the most recent directory, because callers check files one directory at a time.
     private volatile Directory last = new Directory(RelativePath.ROOT, "", null);
 
-    /// @param way      the path as rules see it, with a final slash
-    /// @param ignoring the rule that ignores the directory or one above it
+    /// @param way the path that the rules are matched against, with a trailing slash
+    /// @param ignoring the rule that ignores this directory or one of its ancestors; null if there is no such
+    ///     rule
     private record Directory(
             RelativePath path, String way, @Nullable Rule ignoring) {}
 
-    /// A valid line.
+    /// A valid line of the rules file.
     ///
-    /// @param line number of the line, from 1
-    /// @param text one character for each byte
-    /// @param literal is in every path that matches; looking for it is much faster than the matcher
+    /// @param line the line number, starting at 1
+    /// @param text the text of the line, with one character for each byte
+    /// @param literal a substring that every matching path contains; searching for it is much faster than running
+    ///     the matcher
     record Rule(int line, String text, FastIgnoreRule matcher, String literal) {
         Rule(int line, String text) {
             this(line, text, new FastIgnoreRule(text), literal(text));
@@ -78,8 +82,9 @@ public final class IgnoreRules implements IgnoredPaths {
             return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        /// No-break spaces at the end of a line are ignored, like ordinary ones. The line also stays a rule as it is
-        /// written, because a name may end with one.
+        /// Returns a copy of this rule without trailing no-break spaces or invisible characters, or empty if
+        /// there are none. Such characters are ignored like trailing spaces. The original rule also remains in
+        /// effect, because a file name may really end with such a character.
         Optional<Rule> withoutInvisibleEnd() {
             String decoded = bytes().toUtf8();
             int end = decoded.length();
@@ -96,7 +101,7 @@ public final class IgnoreRules implements IgnoredPaths {
                             .filter(rule -> !rule.matcher().isEmpty());
         }
 
-        /// @param path one character for each byte
+        /// @param path the path to match, with one character for each byte
         boolean matches(String path, boolean isDirectory) {
             return path.contains(literal) && matcher.isMatch(path, isDirectory, true);
         }
@@ -106,10 +111,10 @@ public final class IgnoreRules implements IgnoredPaths {
         }
     }
 
-    /// The rule that decides about a path.
+    /// The rule that decides whether a path is ignored.
     ///
-    /// @param line number of the line, from 1
-    /// @param text of the line, to show to the user
+    /// @param line the line number, starting at 1
+    /// @param text the text of the line, for display
     public record Decision(int line, String text, boolean isIgnored) {}
 
     private IgnoreRules(List<Rule> rules, List<String> problems) {
@@ -117,9 +122,10 @@ public final class IgnoreRules implements IgnoredPaths {
         this.problems = List.copyOf(problems);
     }
 
-    /// Reads a file with rules in the root.
+    /// Reads a rules file from the root of the folder.
     ///
-    /// @return empty if there is no file; at most one byte more than the limit
+    /// @return no bytes if the file does not exist; a file that is too large is truncated to the limit plus one
+    ///     byte
     public static Bytes read(FolderRoot root, Name name) throws IOException {
         RelativePath path = RelativePath.ROOT.child(name);
         Stamp stamp = root.stat(path);
@@ -129,15 +135,15 @@ public final class IgnoreRules implements IgnoredPaths {
         try (FileHandle file = root.openRead(path)) {
             ByteBuffer target = ByteBuffer.allocate(BYTES_MAX + 1);
             while (target.hasRemaining() && file.read(target, target.position()) > 0) {
-                // Continue with the rest.
+                // The loop condition reads until the buffer is full or the file ends.
             }
             return Bytes.copyOf(target.flip());
         }
     }
 
-    /// Skips invalid lines and reports them in [#problems].
+    /// Parses a rules file. Invalid lines are skipped and reported in [#problems].
     ///
-    /// @param text the whole file; rules of a file with more than [#BYTES_MAX] are ignored
+    /// @param text the whole file; if it is larger than [#BYTES_MAX], none of its rules apply
     public static IgnoreRules parse(Bytes text) {
         if (text.size() > BYTES_MAX) {
             return tooLarge();
@@ -168,7 +174,7 @@ public final class IgnoreRules implements IgnoredPaths {
         return new IgnoreRules(rules, problems);
     }
 
-    /// The empty rules of a file that is too large.
+    /// Returns the result for a file that is too large: no rules, and one problem that explains why.
     public static IgnoreRules tooLarge() {
         return new IgnoreRules(List.of(), List.of("holds more than " + BYTES_MAX + " bytes: none of its rules counts"));
     }
@@ -186,7 +192,7 @@ public final class IgnoreRules implements IgnoredPaths {
         return anyDepth > ANY_DEPTH_MAX;
     }
 
-    /// Problems of the file, to show to the user.
+    /// Returns the problems that were found in the rules file, as messages for the user.
     public List<String> problems() {
         return problems;
     }
@@ -196,7 +202,8 @@ public final class IgnoreRules implements IgnoredPaths {
         return !rules.isEmpty();
     }
 
-    /// Whether a rule names a path, and not only a name at any depth: it has a slash before its end.
+    /// Whether any rule is anchored to the root. A rule is anchored if it has a slash before its last character.
+    /// Other rules match a name at any depth.
     public boolean isAnyAnchored() {
         return rules.stream()
                 .map(rule -> rule.text().strip())
@@ -207,21 +214,22 @@ public final class IgnoreRules implements IgnoredPaths {
         return rules;
     }
 
-    /// As with git, nothing below an ignored directory can be excepted. A conflict copy is ignored if and only if
-    /// its original is; otherwise the copies of an excepted file would be lost.
+    /// Decides whether a path is ignored. As in git, a `!` rule cannot re-include anything below an ignored
+    /// directory. A conflict copy is ignored if and only if its original is ignored. Otherwise, the conflict
+    /// copies of a re-included file would be lost.
     @Override
     public boolean isIgnored(RelativePath path, boolean isDirectory) {
         Rule rule = deciding(path, isDirectory);
         return rule != null && rule.ignores();
     }
 
-    /// Like [#isIgnored], with the deciding line; empty if no rule matches the path.
+    /// Like [#isIgnored], but also returns the deciding line. Returns empty if no rule matches the path.
     public Optional<Decision> decide(RelativePath path, boolean isDirectory) {
         return Optional.ofNullable(deciding(path, isDirectory))
                 .map(rule -> new Decision(rule.line(), shown(rule.bytes()), rule.ignores()));
     }
 
-    /// A rule as written in the file, to show to the user.
+    /// Formats a rule for display, as it is written in the file.
     static String shown(Bytes rule) {
         return Escaped.of(rule).replace("\\x5c", "\\");
     }
@@ -256,7 +264,8 @@ public final class IgnoreRules implements IgnoredPaths {
         return known;
     }
 
-    /// The last matching rule decides.
+    /// Returns the last rule that matches the path, because later rules take precedence. Returns null if none
+    /// matches.
     private @Nullable Rule matching(String path, boolean isDirectory) {
         for (Rule rule : rules.reversed()) {
             if (rule.matches(path, isDirectory)) {

@@ -2,7 +2,7 @@ package dev.lockstep.disk.ignore;
 
 import dev.lockstep.base.model.RelativePath;
 
-/// Decides which paths are ignored, that is, never proposed, placed or changed. Any thread.
+/// Decides which paths are ignored. Lockstep never replicates, writes or changes an ignored path. Thread-safe.
 public interface IgnoredPaths {
     /// Whether there are any rules.
     boolean isAny();

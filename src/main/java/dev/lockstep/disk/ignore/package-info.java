@@ -1,5 +1,5 @@
-/// The two files of rules in a folder: which paths are ignored, and which are generated. In: their text, in the
-/// syntax of gitignore(5). Out: a decision for each path, and warnings about rules that match nothing.
+/// Parses the two rule files of a folder, which list the ignored paths and the generated files in the syntax of
+/// gitignore(5). Produces a decision for each path, and warnings about rules that match nothing.
 ///
 /// May use `folder` and `folder.metadata`.
 @NullMarked

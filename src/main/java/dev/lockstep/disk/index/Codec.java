@@ -9,29 +9,29 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// Converts the keys or values of a [SpillingMap] to bytes and back. For keys, the order of the unsigned bytes must be
-/// the natural order of the keys.
+/// Converts the keys or values of a [SpillingMap] to bytes and back. Encoded keys, compared as unsigned bytes,
+/// must sort in the natural order of the keys.
 
 public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T> reader) {
-    /// The limit of one encoded key or value.
+    /// The maximum size of one encoded key or value.
     public static final int BYTES_MAX = 16 << 10;
 
     public static final Codec<EntryId> ENTRY =
             new Codec<>((out, id) -> out.putLong(id.value()), in -> new EntryId(in.getLong()));
     public static final Codec<Long> NUMBER = new Codec<>((out, number) -> putSigned(out, number), Codec::getSigned);
 
-    /// Must be the last part of a key or value.
+    /// Encodes a name without its length, so the name must be the last part of a key or value.
     public static final Codec<Name> NAME =
             new Codec<>((out, name) -> out.put(name.bytes().unsafeArray()), in -> new Name(Bytes.copyOf(in)));
 
-    /// Must be the last part of a key or value.
+    /// Encodes bytes without their length, so the bytes must be the last part of a key or value.
     public static final Codec<Bytes> BYTES = new Codec<>((out, bytes) -> out.put(bytes.unsafeArray()), Bytes::copyOf);
 
     public static final Codec<Revision> REVISION = new Codec<>(
             (out, revision) -> out.putLong(revision.logIndex()).putInt(revision.position()),
             in -> new Revision(in.getLong(), in.getInt()));
 
-    /// Must be the last part of a key or value.
+    /// Encodes a digest without its length, so the digest must be the last part of a key or value.
     public static final Codec<Digest> DIGEST =
             new Codec<>((out, digest) -> out.put(digest.bytes().unsafeArray()), in -> new Digest(Bytes.copyOf(in)));
 
@@ -42,7 +42,7 @@ public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T>
                 return new Inode(getSigned(in), number, birthNanos, getSigned(in));
             });
 
-    /// Writes numbers so that negative ones are sorted first.
+    /// Writes numbers with the sign bit flipped, so that negative numbers sort first.
     public static void putSigned(ByteBuffer out, long... numbers) {
         for (long number : numbers) {
             out.putLong(number ^ Long.MIN_VALUE);

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The conflict copies that this node is deleting because they keep nothing. Thread-safe.
+/// Records the redundant conflict copies that this node is deleting, which are copies that preserve no data.
+/// Thread-safe.
 public final class ConflictNotes {
     private static final byte COPY = 'k';
 

@@ -19,8 +19,10 @@ public final class Cursor<T> {
 
     @FunctionalInterface
     public interface Pages<T> {
-        /// @param last null for the first page
-        /// @return fewer than `limit` elements only at the end
+        /// Returns the next page of elements.
+        ///
+        /// @param last the last element of the previous page, or null for the first page
+        /// @return up to `limit` elements; a shorter page means that the end of the collection was reached
         List<T> after(@Nullable T last, int limit);
     }
 
@@ -36,19 +38,19 @@ public final class Cursor<T> {
         return !page.isEmpty();
     }
 
-    /// Call this only if [#hasNext].
+    /// Returns the next element. Call this only if [#hasNext] has returned true.
     public T next() {
         T next = page.removeFirst();
         last = next;
         return next;
     }
 
-    /// The element that [#next] will return. Call this only if [#hasNext].
+    /// Returns the next element without advancing. Call this only if [#hasNext] has returned true.
     public T peek() {
         return page.getFirst();
     }
 
-    /// The element that [#next] has returned last; null before the first.
+    /// Returns the element that [#next] returned most recently, or null before the first call.
     public @Nullable T last() {
         return last;
     }

@@ -6,12 +6,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A name in a directory of this disk, taken or free.
+/// A name in a directory on the local disk. An entry with this name may or may not exist.
 public record DiskName(Inode directory, Name name) {
     private static final String ASIDE = "lockstep-moving-";
 
-    /// A name for an entry that makes way for another one. It stays in the folder, so that changes by programs are
-    /// found.
+    /// Returns a temporary name for an entry whose current name is needed by another entry. The temporary name is
+    /// inside the folder, so that changes that programs make to the entry are still detected.
     public static DiskName aside(Inode directory, EntryId entry, Predicate<DiskName> isFree) {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number ->
@@ -21,7 +21,7 @@ public record DiskName(Inode directory, Name name) {
                 .orElseThrow();
     }
 
-    /// Whether it is a name from [#aside].
+    /// Whether this is a temporary name that [#aside] has chosen for the entry.
     public boolean isAside(EntryId entry) {
         return (name + "-").startsWith(ASIDE + entry.value() + "-");
     }

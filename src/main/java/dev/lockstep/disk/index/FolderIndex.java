@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The folder index: one record for each file, with the state that folder and catalog last had in common. Only
-/// the folder's control loop writes; any thread reads.
+/// The folder index, which has one record for each file. A record holds the last state in which the folder and
+/// the catalog agreed. Only the folder's control loop writes to the index, but any thread may read it.
 public final class FolderIndex implements AutoCloseable {
     private static final byte BY_INODE = 'i';
     private static final byte BY_DISK_NAME = 'p';
@@ -35,17 +35,19 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte BY_CONTENT = 'c';
     private static final byte SPARE = 's';
     private static final byte PROPOSAL = 'o';
-    /// Holds the number of records and the size of their files after a clean stop, unless there are spares or files
-    /// with several names. Release 1.0.0 writes and reads only the first number, and removes the key at its start.
+    /// The key under which a clean shutdown stores the number of records and the total size of their files. The
+    /// key is not written if the index has spare records or hard links. Release 1.0.0 writes and reads only the
+    /// first number, and removes the key at startup.
     private static final byte[] RECORD_COUNT = {'n'};
     private static final byte[] NOTHING = {};
-    /// The stored number of a kind is its index here.
+    /// The kinds of proposed change. Each kind is stored as its index in this list.
     private static final List<ProposalRecord.Effect> KINDS = List.of(
             ProposalRecord.Effect.PUT,
             ProposalRecord.Effect.MOVE,
             ProposalRecord.Effect.ATTRIBUTES,
             ProposalRecord.Effect.DELETE);
-    /// Ends the search for a path if damaged records form a cycle of directories.
+    /// The maximum depth of a path. It stops the search for a path if damaged records form a cycle of
+    /// directories.
     private static final int DEPTH_MAX = 4096;
 
     private static final int PROPOSAL_BYTES = 1 << 15;
@@ -66,7 +68,8 @@ public final class FolderIndex implements AutoCloseable {
     private long fileBytes;
     private long writes;
     private final AtomicLong directoryChanges = new AtomicLong();
-    /// False if there are none, as in most folders: then no search is needed.
+    /// Whether the index may contain spare records. Most folders have none, and the search for them is then
+    /// skipped.
     private volatile boolean hasSpares;
     private volatile boolean hasLinks;
 
@@ -89,8 +92,8 @@ public final class FolderIndex implements AutoCloseable {
         }
     }
 
-    /// Stores the totals of the records, so that the next start need not count them. Nothing may be written
-    /// afterwards.
+    /// Stores the number and total size of the recorded files, so that the next start does not have to count
+    /// them. Nothing may be written to the index afterwards.
     @Override
     public synchronized void close() {
         byte[] count = ByteBuffer.allocate(2 * Long.BYTES)
@@ -105,7 +108,8 @@ public final class FolderIndex implements AutoCloseable {
         hasLinks |= inode.name() != 0;
     }
 
-    /// The first call removes the temporary records of the last run.
+    /// Returns the space for temporary collections. The first call removes the temporary records of the previous
+    /// run.
     public synchronized Workspace workspace() {
         if (workspace == null) {
             workspace = new Workspace(store);
@@ -139,12 +143,13 @@ public final class FolderIndex implements AutoCloseable {
         return record.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 
-    /// Counts the writes. A sync of the file system makes all writes durable that were counted before it began.
+    /// Returns the number of writes to the index so far. A sync of the file system makes all the writes durable
+    /// that were counted before the sync began.
     public synchronized long writes() {
         return writes;
     }
 
-    /// Changes whenever the record of a directory does.
+    /// Returns a counter that increases whenever the record of any directory changes.
     public long directoryChanges() {
         return directoryChanges.get();
     }
@@ -166,7 +171,7 @@ public final class FolderIndex implements AutoCloseable {
         return inode == null ? null : records.get(inode);
     }
 
-    /// @return null also for the root
+    /// @return the record at the path, or null if there is no record; the root never has a record
     public @Nullable IndexRecord at(RelativePath path) {
         IndexRecord record = null;
         for (Name name : path.names()) {
@@ -178,7 +183,7 @@ public final class FolderIndex implements AutoCloseable {
         return record;
     }
 
-    /// The entry's record that is not a spare.
+    /// Returns the main record of an entry, as opposed to its spare records, or null if there is none.
     public synchronized @Nullable IndexRecord main(EntryId id) {
         Inode inode = mains.get(id);
         return inode == null ? null : records.get(inode);
@@ -194,7 +199,8 @@ public final class FolderIndex implements AutoCloseable {
         return value == null ? null : inode(value, 0);
     }
 
-    /// Reads from the store. Writes first when a cache might soon evict a pending value.
+    /// Reads a value from the store. Pending writes are flushed first if a cache might soon evict one of their
+    /// values.
     private byte @Nullable [] read(byte[] key) {
         if (++readSinceWrite > LruCache.KEPT_MAX - 2 * PENDING_MAX) {
             write();
@@ -202,7 +208,8 @@ public final class FolderIndex implements AutoCloseable {
         return store.get(key);
     }
 
-    /// [#main] for many entries at once; those without a record are absent. Does not fill the caches.
+    /// Like [#main], for many entries in one call. Entries without a record are omitted. Does not fill the
+    /// caches.
     public Map<EntryId, IndexRecord> mains(Collection<EntryId> ids) {
         write();
         List<byte[]> entryKeys =
@@ -217,7 +224,8 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// The entry's main record and its spares.
+    /// Returns all records of an entry: its main record, and the spare records of other files that hold the same
+    /// entry.
     public List<IndexRecord> of(EntryId id) {
         List<IndexRecord> all =
                 new ArrayList<>(hasSpares ? found(key(SPARE, id.value()), Integer.MAX_VALUE) : List.of());
@@ -235,7 +243,7 @@ public final class FolderIndex implements AutoCloseable {
         return below;
     }
 
-    /// @param visitor takes one record at a time, and returns false to stop
+    /// @param visitor receives one record at a time, and returns false to stop the iteration
     public void below(Inode directory, Predicate<IndexRecord> visitor) {
         List<byte[]> keys = new ArrayList<>();
         scan(key(BY_DISK_NAME, directory), (_, value) -> {
@@ -264,7 +272,7 @@ public final class FolderIndex implements AutoCloseable {
                 .toList();
     }
 
-    /// The names of a directory's children, without reading their records.
+    /// Passes the names of a directory's children to the visitor, without reading their records.
     public void namesBelow(Inode directory, Consumer<Name> visitor) {
         byte[] prefix = key(BY_DISK_NAME, directory);
         scan(prefix, (key, _) -> {
@@ -273,7 +281,7 @@ public final class FolderIndex implements AutoCloseable {
         });
     }
 
-    /// Like [#at(DiskName)] for the records that are written. Does not fill the caches.
+    /// Like [#at(DiskName)], but sees only records that have been written to the store. Does not fill the caches.
     public @Nullable IndexRecord storedAt(DiskName diskName) {
         byte[] inode = store.get(diskNameKey(diskName));
         byte[] value = inode == null ? null : store.get(key(BY_INODE, inode(inode, 0)));
@@ -296,7 +304,7 @@ public final class FolderIndex implements AutoCloseable {
         store.scan(prefix, visitor);
     }
 
-    /// Whether any child of a directory is recorded.
+    /// Whether the index has a record for any child of the directory.
     public boolean holdsAny(Inode directory) {
         boolean[] holdsAny = {false};
         scan(key(BY_DISK_NAME, directory), (_, _) -> {
@@ -306,7 +314,7 @@ public final class FolderIndex implements AutoCloseable {
         return holdsAny[0];
     }
 
-    /// One record for each name of the file.
+    /// Returns the records of a file, one for each of its hard links.
     public List<IndexRecord> names(Inode file) {
         if (!hasLinks) {
             IndexRecord only = record(new Inode(file.device(), file.number(), file.birthNanos(), 0));
@@ -318,7 +326,7 @@ public final class FolderIndex implements AutoCloseable {
         return names;
     }
 
-    /// Up to `limit` records of files that hold the content.
+    /// Returns up to `limit` records of files whose content has the given digest.
     public List<IndexRecord> byContent(Digest digest, int limit) {
         return found(contentPrefix(digest), limit);
     }
@@ -342,10 +350,11 @@ public final class FolderIndex implements AutoCloseable {
         });
     }
 
-    /// The next records in the order of [#forEach]. Does not fill the caches.
+    /// Returns the next records in the order of [#forEach]. Does not fill the caches.
     ///
-    /// @param after the last one that the caller has read, which may be gone by now; [Inode#ROOT] to start
-    /// @param last no record after this one is returned; null for no such bound
+    /// @param after the key of the last record that the caller has read, which may have been removed since;
+    ///     [Inode#ROOT] to start at the beginning
+    /// @param last the key of the last record to return, or null for no upper bound
     public List<IndexRecord> recordsBetween(Inode after, @Nullable Inode last, int limit) {
         write();
         byte[] end = last == null ? new byte[] {BY_INODE + 1} : key(BY_INODE, last);
@@ -359,9 +368,9 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// The file's path when folder and catalog last agreed.
+    /// Returns the path that the file had when the folder and the catalog last agreed.
     ///
-    /// @return null if a directory above it has no record
+    /// @return null if one of the file's ancestor directories has no record
     public @Nullable RelativePath path(IndexRecord record) {
         List<Name> names = new ArrayList<>();
         DiskName at = record.diskName();
@@ -379,15 +388,15 @@ public final class FolderIndex implements AutoCloseable {
 
     // --- writing ---
 
-    /// Writes or replaces the record of one file. Another file that was recorded at the same disk name keeps its
-    /// record, but [#at] no longer finds it.
+    /// Writes or replaces the record of one file. If another file was recorded under the same name, that file
+    /// keeps its record, but [#at] no longer finds it.
     public void put(IndexRecord record) {
         putLater(record);
         write();
     }
 
-    /// Like [#put], but the record stays in memory until the next write. Use it if the next scan would restore
-    /// the record after a kill, or if several records must be written together.
+    /// Like [#put], but keeps the record in memory until the next write. Use this if the next scan would rebuild
+    /// the record after a crash, or if several records must be written together.
     public synchronized void putLater(IndexRecord record) {
         IndexRecord before = records.get(record.inode());
         removeKeys(before, record);
@@ -398,8 +407,8 @@ public final class FolderIndex implements AutoCloseable {
         }
     }
 
-    /// Like [#put], for a file that is missing on disk: [#at] still finds another file that is recorded at its
-    /// disk name.
+    /// Like [#put], for a file that is missing on disk. If another file is recorded under the same name, [#at]
+    /// continues to find that other file.
     public synchronized void putMissing(IndexRecord record) {
         Inode there = diskNames.get(record.diskName());
         putLater(record);
@@ -416,15 +425,16 @@ public final class FolderIndex implements AutoCloseable {
         }
     }
 
-    /// Like [#remove], as [#putLater].
+    /// Like [#remove], but keeps the removal in memory until the next write, as [#putLater] does.
     public synchronized void removeLater(Inode inode) {
         if (take(inode) != null && pending.size() > PENDING_MAX) {
             write();
         }
     }
 
-    /// Records that another file now holds the entry. If it held an entry before, the old file gets that one. The
-    /// children of an old directory become children of the new one.
+    /// Records that the file of `record` has replaced the file `old` as the holder of an entry. If the new file
+    /// held a different entry before, that entry is assigned to the old file. If the files are directories, the
+    /// children of the old directory become children of the new directory.
     public synchronized void replace(Inode old, IndexRecord record) {
         List<IndexRecord> below = record.content().isDirectory() ? moveMostChildren(old, record.inode()) : List.of();
         take(old);
@@ -442,10 +452,10 @@ public final class FolderIndex implements AutoCloseable {
         write();
     }
 
-    /// Moves the children of a large directory in several writes. After a kill between them, the directory is
-    /// replaced again.
+    /// Moves the children of a large directory to a new parent, in several writes. If the node crashes between
+    /// these writes, the replacement of the directory is repeated.
     ///
-    /// @return the last ones, which are not moved yet
+    /// @return the last batch of children, which the caller still has to move
     private List<IndexRecord> moveMostChildren(Inode from, Inode to) {
         List<IndexRecord> left = new ArrayList<>();
         children(from).forEachRemaining(child -> {
@@ -459,7 +469,7 @@ public final class FolderIndex implements AutoCloseable {
         return left;
     }
 
-    /// Writes all pending records, all or nothing.
+    /// Writes all pending records atomically.
     public synchronized void write() {
         if (!pending.isEmpty()) {
             write(List.of());
@@ -482,8 +492,8 @@ public final class FolderIndex implements AutoCloseable {
         updateFlags(file, record.isSpare());
         count(record);
         fileBytes += sizeBytes(record) - (before == null ? 0 : sizeBytes(before));
-        // The same as when it is read from the store: without lists in the stamp there are none in the
-        // attributes.
+        // Cache the record exactly as it would be read back from the store: if the stamp has no access control
+        // lists, the attributes have none either.
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
         RecordBytes.put(encoding.clear(), record);
@@ -516,14 +526,14 @@ public final class FolderIndex implements AutoCloseable {
         return before;
     }
 
-    /// Removes the keys that lead to the old record of a file and not to its next one.
+    /// Removes the secondary keys that point to the old record of a file and do not apply to its new record.
     private void removeKeys(@Nullable IndexRecord before, @Nullable IndexRecord next) {
         if (before == null) {
             return;
         }
         Inode file = before.inode();
         count(before);
-        // Another file may be recorded there by now.
+        // The name may already point to another file, and is then left unchanged.
         if ((next == null || !next.diskName().equals(before.diskName()))
                 && file.equals(diskNames.get(before.diskName()))) {
             diskNames.put(before.diskName(), null);
@@ -545,8 +555,8 @@ public final class FolderIndex implements AutoCloseable {
 
     // --- proposals ---
 
-    /// Stores a proposal; must be called before it is sent. Omits access control lists, which the first release
-    /// misreads.
+    /// Stores a proposal. Call this before sending the proposal. Access control lists are omitted, because the
+    /// first release would misread them.
     public void propose(ProposalRecord proposal) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(PROPOSAL_BYTES);
         out.writeBytes(ByteBuffer.allocate(2)
@@ -562,7 +572,7 @@ public final class FolderIndex implements AutoCloseable {
                 out.writeBytes(RecordBytes.written(encoding));
             }
         }
-        // Last, where older builds do not read.
+        // The checksum is written last, so that older releases ignore it.
         out.writeBytes(ByteBuffer.allocate(Long.BYTES)
                 .putLong(proposal.receipt().checksum())
                 .array());
@@ -597,7 +607,7 @@ public final class FolderIndex implements AutoCloseable {
         return parts;
     }
 
-    /// Removes a stored proposal, once the records contain its outcome.
+    /// Removes a stored proposal after its outcome has been written to the records.
     public void decided(OperationId operation) {
         write(List.of(new Write(proposalKey(operation), null)));
     }

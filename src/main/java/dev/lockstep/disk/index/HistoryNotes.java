@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Numbers that this node remembers about its own history across restarts. A power loss may undo the newest ones.
-/// Thread-safe.
+/// Stores named numbers that describe this node's history and must survive restarts. A power loss may discard the
+/// most recent updates. Thread-safe.
 public final class HistoryNotes {
     private static final byte PREFIX = 'y';
 
-    /// The log index up to which this node has carried out the erasures.
+    /// The name of the note that holds the log index up to which this node has completed all erasures.
     public static final String ERASED = "erased";
 
     private final IndexStore store;
@@ -18,7 +18,7 @@ public final class HistoryNotes {
         this.store = store;
     }
 
-    /// @return 0 if the number was never set
+    /// @return the stored number, or 0 if it was never set
     public long get(String name) {
         byte[] value = store.get(key(name));
         return value == null ? 0 : ByteBuffer.wrap(value).getLong();

@@ -8,16 +8,18 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The base of an entry: its state when this folder and the catalog last agreed. Any difference on disk is a
-/// user's change.
+/// The base of an entry, which is its state when this folder and the catalog last agreed. Any difference between
+/// this record and the disk is a user's change.
 ///
-/// @param revision the commit that `content` is from, and the base revision of the next edit
-/// @param isSpare whether another file holds the entry too: two directories became one, or a file was saved twice
-/// @param intent the next change that this node makes to the file, written before it: after a crash it must not
-///     be taken for a user's change
-/// @param stamp of the file when this node last read or wrote it
-/// @param isSettled whether the clock of the file system ticked between the file's last change and the stamp: if
-///     that clock is coarse, an unchanged stamp proves an unchanged content only then
+/// @param revision the commit that produced `content`, which is the base revision of the next edit
+/// @param isSpare whether another file also holds the same entry, because two directories were merged or a file
+///     was saved twice
+/// @param intent the next change that this node will make to the file. It is recorded in advance, so that the
+///     change is not mistaken for a user's change after a crash
+/// @param stamp the stat data of the file when this node last read or wrote it
+/// @param isSettled whether the file system's clock ticked between the file's last change and the reading of
+///     `stamp`. With a coarse clock, unchanged stat data proves that the content is unchanged only if this is
+///     true
 public record IndexRecord(
         EntryId id,
         Inode inode,
@@ -30,7 +32,7 @@ public record IndexRecord(
         Stamp stamp,
         boolean isSettled,
         Writer writer) {
-    /// Of a file that no program has open.
+    /// Creates the record of a file that no program has open for writing.
     public IndexRecord(
             EntryId id,
             Inode inode,
@@ -45,13 +47,14 @@ public record IndexRecord(
         this(id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, Writer.NONE);
     }
 
-    /// The disk name and the attributes that the file is about to get.
+    /// The name and the attributes that this node is about to give the file.
     ///
-    /// @param longer the content towards which this node appends to the file
+    /// @param longer the content that the file will have once this node has appended to it; empty if it is not
+    ///     appending
     public record Intent(DiskName diskName, Attributes attributes, Optional<Content> longer) {}
 
-    /// The record without its intent. Each part of the intent counts as done if the file shows it, as after a
-    /// crash.
+    /// Returns the record without its intent, for example after a crash. The intended name and the intended
+    /// attributes are each adopted if the file on disk already has them.
     public IndexRecord resumed(DiskName seenAt, Attributes seen) {
         if (intent.isEmpty()) {
             return this;
@@ -92,7 +95,7 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
     }
 
-    /// The same file, holding another entry.
+    /// Returns a record that assigns the same file to a different entry.
     public IndexRecord being(EntryId other, Revision now, boolean asSpare) {
         return new IndexRecord(
                 other, inode, diskName, content, now, attributes, asSpare, Optional.empty(), stamp, isSettled, writer);
@@ -103,12 +106,13 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
     }
 
-    /// Write the result before renaming the file or changing its attributes.
+    /// Returns a record with the intent to rename the file or change its attributes. Write the record to the
+    /// index before changing the file.
     public IndexRecord intending(DiskName to, Attributes then) {
         return with(Optional.of(new Intent(to, then, Optional.empty())));
     }
 
-    /// Write the result before appending to the file.
+    /// Returns a record with the intent to append to the file. Write the record to the index before appending.
     public IndexRecord appending(Content longer) {
         return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))));
     }
@@ -118,7 +122,7 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, isSpare, next, stamp, isSettled, writer);
     }
 
-    /// Written by hand for speed, see [dev.lockstep.base.model].
+    /// Written by hand because the generated method is slow, see [dev.lockstep.base.model].
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof IndexRecord that

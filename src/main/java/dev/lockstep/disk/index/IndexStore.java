@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the records of the folder index, ordered by key. Writes survive the end of the process, but may be lost
+/// Stores the records of the folder index, ordered by key. Writes survive a crash of the process, but may be lost
 /// in a power loss. Thread-safe.
 public interface IndexStore extends AutoCloseable {
     byte @Nullable [] get(byte[] key);
 
-    /// Like [#get] for each key, in any order.
+    /// Like [#get], for several keys.
     ///
-    /// @return the existing records
+    /// @return the values of the keys that exist, in any order
     default List<byte[]> getAll(List<byte[]> keys) {
         List<byte[]> found = new ArrayList<>(keys.size());
         for (byte[] key : keys) {
@@ -31,7 +31,7 @@ public interface IndexStore extends AutoCloseable {
         scan(prefix, prefix, visitor);
     }
 
-    /// Like [#scan(byte\[\], BiPredicate)], but skips the keys before `first`, which begins with `prefix`.
+    /// Like [#scan(byte\[\], BiPredicate)], but starts at the key `first`, which must begin with `prefix`.
     void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor);
 
     /// Removes all records whose key begins with `prefix`.
@@ -41,15 +41,15 @@ public interface IndexStore extends AutoCloseable {
         write(removals);
     }
 
-    /// The first possible key after `key`.
+    /// Returns the smallest possible key that is greater than `key`.
     static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /// Atomic.
+    /// Applies all the writes atomically.
     void write(List<Write> writes);
 
-    /// Makes the writes so far durable. Stores in memory do nothing.
+    /// Makes all previous writes durable. In-memory stores do nothing.
     default void sync() throws IOException {}
 
     @Override
@@ -60,7 +60,7 @@ public interface IndexStore extends AutoCloseable {
         private final byte[] key;
         private final byte @Nullable [] value;
 
-        /// @param value null removes the record
+        /// @param value the new value, or null to remove the record
         public Write(byte[] key, byte @Nullable [] value) {
             this.key = key;
             this.value = value;

@@ -4,18 +4,18 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// The identity of a file or directory on this disk. It survives renames and edits in place. A file with several
-/// names has one identity for each, because each name is an entry of its own.
+/// Identifies a file or directory on the local disk. The identity survives renames and in-place edits. A file
+/// with several hard links has one identity for each link, because each link is a separate entry in the catalog.
 ///
 /// @param device the file system, see [Stamp#device]
 /// @param number the inode number, which file systems reuse
-/// @param birthNanos when the inode was created; the complement for a directory, so that a file that reuses its
-///     number at once differs from it
-/// @param name 0, or a digest of the name if the file has several
+/// @param birthNanos the creation time of the inode. For a directory the bits are inverted, so that a file that
+///     immediately reuses the directory's inode number gets a different identity
+/// @param name a hash of the name if the file has several hard links, and 0 otherwise
 public record Inode(long device, long number, long birthNanos, long name) implements Comparable<Inode> {
-    /// The folder itself.
+    /// The root directory of the folder.
     public static final Inode ROOT = new Inode(0, 0, 0, 0);
-    /// The directory of staged files. Older builds kept files there until their new name was free.
+    /// A placeholder for the staging directory. Older releases kept files there until their new name was free.
     public static final Inode ASIDE = new Inode(0, 0, 0, 1);
 
     static final int BYTES = 4 * Long.BYTES;
@@ -35,7 +35,7 @@ public record Inode(long device, long number, long birthNanos, long name) implem
         return name == 0 ? this : new Inode(device, number, birthNanos, digest(diskName));
     }
 
-    /// FNV-1a: good enough for the few names of one file.
+    /// Hashes a name with FNV-1a, which is good enough to distinguish the few hard links of one file.
     private static long digest(DiskName diskName) {
         long digest =
                 diskName.directory().number() * PRIME + diskName.directory().birthNanos();
@@ -45,8 +45,8 @@ public record Inode(long device, long number, long birthNanos, long name) implem
         return digest | 2;
     }
 
-    /// Written by hand, as in [DiskName]: the methods that Java generates are too slow for keys that each edit looks
-    /// up many times.
+    /// Written by hand, as in [DiskName], because the generated methods are too slow for keys that each edit
+    /// looks up many times.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Inode inode

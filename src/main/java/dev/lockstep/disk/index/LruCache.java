@@ -11,7 +11,7 @@ public final class LruCache<K, V> {
     static final int KEPT_MAX = 1 << 13;
 
     private final Function<K, @Nullable V> store;
-    /// Empty for a key that the store does not have.
+    /// The cached values. An empty value records that the store does not have the key.
     private final Map<K, Optional<V>> values = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<K, Optional<V>> eldest) {

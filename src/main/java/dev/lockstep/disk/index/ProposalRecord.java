@@ -4,7 +4,8 @@ import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Receipt;
 import java.util.List;
 
-/// A proposal of this node, stored before it is sent: the node may miss the outcome, for instance in a crash.
+/// A proposal of this node. It is stored before it is sent, because the node may miss the outcome, for example in
+/// a crash.
 public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
     public ProposalRecord {
         changes = List.copyOf(changes);
@@ -14,24 +15,24 @@ public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
         return receipt.operation();
     }
 
-    /// One change.
+    /// One change of the stored proposal.
     ///
-    /// @param agreed the records that are true once the change is decided, whatever the outcome
+    /// @param agreed the index records that are valid once the change is decided, regardless of its outcome
     public record RecordedChange(Effect kind, List<IndexRecord> agreed) {
         public RecordedChange {
             agreed = List.copyOf(agreed);
         }
     }
 
-    /// How the outcome changes the records before they are written.
+    /// Describes how the outcome of a change modifies its index records before they are written.
     public enum Effect {
-        /// They get the entry and revision of the outcome.
+        /// The records get the entry id and the revision from the outcome.
         PUT,
-        /// Unchanged; dropped if the entry was deleted.
+        /// The records are written unchanged, or dropped if the entry was deleted.
         MOVE,
-        /// Unchanged.
+        /// The records are written unchanged.
         ATTRIBUTES,
-        /// They are removed.
+        /// The records are removed from the index.
         DELETE
     }
 }

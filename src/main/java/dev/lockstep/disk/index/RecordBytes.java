@@ -14,20 +14,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes and decodes records of the folder index. Only this node reads them.
+/// Encodes and decodes the records of the folder index. The format is local, and is never sent to other nodes.
 final class RecordBytes {
-    /// Larger than any record.
+    /// An upper bound on the size of an encoded record.
     static final int BYTES_MAX = 12 << 10;
     private static final byte IS_SPARE = 1;
     private static final byte IS_SETTLED = 2;
     private static final byte HAS_INTENT = 4;
     private static final byte HAS_LISTS = 8;
-    /// The content is last in the record, where older builds do not read.
+    /// Set if the node is appending to the file. The expected content is then stored at the end of the record, so
+    /// that older releases ignore it.
     private static final byte IS_APPENDING = 16;
 
     private static final byte IS_MIDWAY = 32;
     private static final byte IS_OVERTAKEN = 64;
-    /// The stored number of a kind is its index here.
+    /// The file types. Each type is stored as its index in this list.
     private static final List<Kind> KINDS = List.of(Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK, Kind.SPECIAL);
 
     private RecordBytes() {}

@@ -11,9 +11,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A sorted map whose heap use is bounded. A small map is only on the heap. A large one spills to the [Workspace], and
-/// the heap then buffers its writes. It releases its records when it becomes empty, so call [#clear] before dropping
-/// it. Thread-safe.
+/// A sorted map with bounded heap usage. A small map is kept entirely on the heap. A large map spills to the
+/// [Workspace], and the heap then only buffers its writes. The spilled records are released only when the map
+/// becomes empty, so call [#clear] before discarding the map. Thread-safe.
 
 public final class SpillingMap<K extends Comparable<K>, V> {
     private final IndexStore store;
@@ -21,11 +21,12 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final int memoryMax;
-    /// Newer than the store. An empty value is a removal that has not been written yet.
+    /// The writes that are not in the store yet. An empty value represents a removal.
     private final NavigableMap<K, Optional<V>> memory = new TreeMap<>();
-    /// Null while the store has no records of this map.
+    /// The key range of this map in the store, or null while the map has not spilled.
     private @Nullable Range range;
-    /// No key is lower. Reading starts here, because the store steps over removed records one by one.
+    /// A lower bound of all keys. Reading starts at this key, because the store would otherwise have to skip
+    /// removed records one by one.
     private @Nullable K floor;
 
     private long size;
@@ -50,7 +51,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         }
     }
 
-    /// @param ranges supplies a prefix that no other map uses
+    /// @param ranges supplies a key prefix that no other map uses
     SpillingMap(IndexStore store, Supplier<byte[]> ranges, Codec<K> keys, Codec<V> values, int memoryMax) {
         this.store = store;
         this.ranges = ranges;
@@ -119,9 +120,10 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         size = 0;
     }
 
-    /// The next entries, in the order of their keys.
+    /// Returns the next entries in key order.
     ///
-    /// @param last the last key that the caller has read, which may be gone by now; null to start with the first
+    /// @param last the last key that the caller has read, which may have been removed since; null to start at the
+    ///     beginning
     public synchronized List<Map.Entry<K, V>> after(@Nullable K last, int limit) {
         List<Map.Entry<K, V>> page = new ArrayList<>();
         if (floor == null) {
@@ -149,9 +151,10 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return page;
     }
 
-    /// A cursor over the entries after a key. It misses changes behind it or within the page that it has read.
+    /// Returns a cursor over the entries after a key. The cursor does not see changes before its position or
+    /// within the page that it has already read.
     ///
-    /// @param start null for all entries
+    /// @param start the key after which the cursor starts, or null to include all entries
     public Cursor<Map.Entry<K, V>> cursor(@Nullable K start) {
         return new Cursor<>((last, limit) -> after(last == null ? start : last.getKey(), limit));
     }

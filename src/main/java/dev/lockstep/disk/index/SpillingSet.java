@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a [SpillingMap]: a sorted set whose heap use is bounded. Thread-safe.
+/// A sorted set with bounded heap usage, which is backed by a [SpillingMap]. Thread-safe.
 
 public final class SpillingSet<K extends Comparable<K>> {
     private final SpillingMap<K, Boolean> map;
@@ -38,12 +38,13 @@ public final class SpillingSet<K extends Comparable<K>> {
         map.clear();
     }
 
-    /// See [SpillingMap#after].
+    /// Returns up to `limit` elements that follow `last`, like [SpillingMap#after].
     public List<K> after(@Nullable K last, int limit) {
         return map.after(last, limit).stream().map(Map.Entry::getKey).toList();
     }
 
-    /// A cursor over the elements. It misses those that are added behind it or within the page that it has read.
+    /// Returns a cursor over the elements. The cursor does not see elements that are added before its position or
+    /// within the page that it has already read.
     public Cursor<K> cursor() {
         return new Cursor<>(this::after);
     }

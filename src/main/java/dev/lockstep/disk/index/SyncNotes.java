@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The notes that a sync point writes into the folder index beside the records. Writing them makes no further sync
-/// point due. Thread-safe.
+/// The additional data that each sync point (a periodic sync of the file system) stores in the folder index.
+/// Unlike writing a record, writing these notes does not make another sync point necessary. Thread-safe.
 public final class SyncNotes {
     private static final byte GENERATION = 'g';
     private static final byte[] WAITING = {'u'};
@@ -20,9 +20,10 @@ public final class SyncNotes {
         this.store = store;
     }
 
-    /// The generation that a disk of the folder has at least; 0 if it need not have one.
+    /// Returns the minimum generation that a disk of the folder must have, or 0 if the disk does not need a
+    /// generation. A disk with a lower generation has been restored to an older state.
     ///
-    /// @param device see [dev.lockstep.disk.folder.metadata.Stamp#device]
+    /// @param device the number of the disk, see [dev.lockstep.disk.folder.metadata.Stamp#device]
     /// @return empty if this index has never had a sync point on that disk
     public OptionalLong generation(long device) {
         byte[] value = store.get(key(device));
@@ -36,7 +37,7 @@ public final class SyncNotes {
                 key(device), ByteBuffer.allocate(Long.BYTES).putLong(generation).array())));
     }
 
-    /// Like [#setGeneration] for several disks; durable on return.
+    /// Like [#setGeneration], but for several disks, and makes the values durable.
     public void setGenerations(Map<Long, Long> byDevice) throws IOException {
         if (!byDevice.isEmpty()) {
             byDevice.forEach(this::setGeneration);
@@ -51,7 +52,7 @@ public final class SyncNotes {
                 .array();
     }
 
-    /// The checksums of the local changes that were not committed.
+    /// Returns the checksums of the local changes that were still waiting to be committed at the last sync point.
     public Set<Long> waiting() {
         Set<Long> checksums = new HashSet<>();
         byte[] value = store.get(WAITING);

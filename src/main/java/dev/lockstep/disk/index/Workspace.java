@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Temporary space in the store of the folder index, for collections that can have one element for each file. Its
-/// records are valid for one run of the node only. Thread-safe.
+/// Temporary space in the store of the folder index, for collections that may be as large as the number of files.
+/// The records are discarded when the node restarts. Thread-safe.
 
 public final class Workspace {
     private static final byte PREFIX = 'w';
     private static final Codec<Boolean> PRESENT = new Codec<>((_, _) -> {}, _ -> true);
 
-    /// The elements that each collection of a [Scope] keeps on the heap.
+    /// The maximum number of elements that each collection of a [Scope] keeps on the heap.
     public static final int SCOPE_MEMORY_MAX = 8192;
 
     private final IndexStore store;
     private final AtomicLong ranges = new AtomicLong();
 
-    /// Removes the records of earlier runs.
+    /// Creates the workspace, and removes the temporary records that earlier runs have left in the store.
     Workspace(IndexStore store) {
         this.store = store;
         AtomicBoolean isAnyLeft = new AtomicBoolean();

@@ -9,8 +9,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
-/// System calls through `syscall(2)`, with integers and addresses as arguments. Returns the kernel's result: `>=
-/// 0`, or a negated errno. Calls interrupted by a signal are repeated.
+/// Makes system calls through `syscall(2)`, with integers and addresses as arguments. Each call returns the
+/// kernel's result, which is either `>= 0` or a negated errno. A call that is interrupted by a signal is
+/// repeated.
 public final class NativeCalls {
     static final StructLayout CAPTURE = Linker.Option.captureStateLayout();
 
@@ -23,7 +24,8 @@ public final class NativeCalls {
 
     private NativeCalls() {}
 
-    /// Linked on first use: a command that needs only a [#function] does not wait for it.
+    /// Holds the handle of `syscall(2)`, which is linked on first use. A command that needs only a [#function]
+    /// therefore does not wait for the linking.
     private static final class Kernel {
         static final MethodHandle SYSCALL = function(
                 "syscall",
@@ -35,7 +37,7 @@ public final class NativeCalls {
         static final ScratchPool SCRATCHES = new ScratchPool();
     }
 
-    /// A function of the C library with integer arguments.
+    /// Returns a handle for a function of the C library that takes integer arguments.
     @SuppressWarnings("restricted") // every native call of the program passes here
     public static MethodHandle function(String name, FunctionDescriptor shape, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
@@ -74,9 +76,9 @@ public final class NativeCalls {
         return call(scratch, call, a, 0, 0, 0, 0, 0);
     }
 
-    /// For callers without a [Scratch].
+    /// Makes a system call with a pooled [Scratch], for callers that do not have their own.
     ///
-    /// @param arguments at most six; the caller keeps the memory at their addresses alive
+    /// @param arguments at most six arguments; the caller must keep alive any memory that they point to
     public static long call(SystemCall call, long... arguments) {
         long[] all = Arrays.copyOf(arguments, 6);
         Scratch scratch = Kernel.SCRATCHES.take();
@@ -85,7 +87,7 @@ public final class NativeCalls {
         return result;
     }
 
-    /// For the whole process, see signal(2).
+    /// Ignores a signal in the whole process, see signal(2).
     public static void ignoreSignal(int number) {
         long ignore = 1;
         try {
@@ -99,7 +101,8 @@ public final class NativeCalls {
     }
 
     public static void close(Scratch scratch, int descriptor) {
-        // An error of close(2) concerns earlier writes; only fsync has to report those.
+        // The result is ignored. An error from close(2) concerns earlier writes, and only fsync has to report
+        // such errors.
         long _ = call(scratch, SystemCall.CLOSE, descriptor);
     }
 
@@ -107,8 +110,8 @@ public final class NativeCalls {
         return (int) call(scratch, SystemCall.OPENAT, directory, path, flags, mode);
     }
 
-    /// Calls openat2(2) without leaving `directory` or following symlinks. An entry that is moved out during the
-    /// call is not found.
+    /// Calls openat2(2) without leaving `directory` or following symlinks. An entry that is moved out of the
+    /// directory during the call is reported as not found.
     public static int openBeneath(Scratch scratch, int directory, long path, int flags, int mode) {
         MemorySegment how = scratch.struct();
         how.set(ValueLayout.JAVA_LONG, 0, flags);

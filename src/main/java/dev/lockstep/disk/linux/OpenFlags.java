@@ -1,6 +1,6 @@
 package dev.lockstep.disk.linux;
 
-/// Flags of openat(2). Two of them differ between the architectures.
+/// The flags of openat(2). Two of the flags have different values on x86-64 and aarch64.
 public final class OpenFlags {
     public static final int WRITE_ONLY = 1;
     public static final int READ_WRITE = 2;
@@ -15,7 +15,7 @@ public final class OpenFlags {
     public static final int DIRECTORY = Architecture.IS_AARCH64 ? 040000 : 0200000;
     public static final int NO_FOLLOW = Architecture.IS_AARCH64 ? 0100000 : 0400000;
 
-    /// Opens an entry as a starting point for further calls, which needs no read permission.
+    /// Opens an entry with `O_PATH`, as a starting point for further calls. This needs no read permission.
     public static final int PLACE = PATH_ONLY | NO_FOLLOW | CLOSE_ON_EXEC;
 
     public static final int PLACE_DIRECTORY = PLACE | DIRECTORY;

@@ -10,10 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Native memory for the arguments of a system call. Used by one thread between [ScratchPool#take] and
-/// [ScratchPool#give]; freed by the garbage collector.
+/// Native memory for the arguments of a system call. One thread owns a scratch from [ScratchPool#take] until
+/// [ScratchPool#give]. The garbage collector frees the memory.
 public final class Scratch {
-    /// Maximum length of a path, including the final zero (`PATH_MAX`).
+    /// The maximum length of a path, including the terminating zero byte (`PATH_MAX`).
     public static final int PATH_BYTES_MAX = Limits.PATH_BYTES_MAX + 1;
 
     public static final int IO_BYTES = 64 * 1024;
@@ -29,12 +29,12 @@ public final class Scratch {
         return errno;
     }
 
-    /// Memory for a structure or numbers.
+    /// Returns a small buffer for a C struct or for numbers.
     public MemorySegment struct() {
         return struct;
     }
 
-    /// Memory for content or directory records, allocated on first use.
+    /// Returns a large buffer for file content or directory records. The buffer is allocated on first use.
     public MemorySegment io() {
         MemorySegment made = io;
         if (made == null) {
@@ -44,9 +44,9 @@ public final class Scratch {
         return made;
     }
 
-    /// Writes `names[from..to)` joined by `/`, or `.` if there are none, with a final zero.
+    /// Writes `names[from..to)` as a zero-terminated path, or `.` if the range is empty.
     ///
-    /// @return the address
+    /// @return the address of the path
     public long put(List<Name> names, int from, int to) {
         long at = 0;
         for (int i = from; i < to; i++) {
@@ -64,7 +64,7 @@ public final class Scratch {
         return path.address();
     }
 
-    /// The end of the longest part of a path from `from` on that fits one call.
+    /// Returns the end index of the longest run of names that starts at `from` and fits into one system call.
     public static int chunkEnd(List<Name> names, int from) {
         int bytes = 0;
         int end = from;
@@ -87,12 +87,12 @@ public final class Scratch {
         return putText(path, text);
     }
 
-    /// Writes a second text, which leaves the first unchanged.
+    /// Writes a second string argument into a separate buffer, so that the first argument is not overwritten.
     public long putSecond(Bytes text) {
         return putText(io(), text);
     }
 
-    /// Writes an empty path, for calls that identify the entry by its descriptor alone.
+    /// Writes an empty path, for calls that identify the entry only by its descriptor.
     public long putNothing() {
         path.set(ValueLayout.JAVA_BYTE, 0, (byte) 0);
         return path.address();

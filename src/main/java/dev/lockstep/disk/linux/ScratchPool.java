@@ -2,12 +2,12 @@ package dev.lockstep.disk.linux;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/// Keeps some [Scratch]es for reuse. If a slot is in use, a new scratch is allocated instead of waiting.
-/// Any thread, including virtual ones.
+/// A small pool of reusable [Scratch] buffers. If the calling thread's slots are empty, a new buffer is
+/// allocated, so no caller ever waits. Thread-safe, also for virtual threads.
 public final class ScratchPool {
     private static final int SLOTS = 16;
 
-    /// Two for each thread: a rename has two paths.
+    /// Each thread uses two slots, because a rename needs two buffers for its two paths.
     private final AtomicReferenceArray<Scratch> slots = new AtomicReferenceArray<>(2 * SLOTS);
 
     public Scratch take() {

@@ -1,6 +1,7 @@
 package dev.lockstep.disk.linux;
 
-/// The system calls in use, with their numbers on x86-64 and aarch64 (the generic table).
+/// The system calls that Lockstep uses, with their numbers on x86-64 and on aarch64 (which uses the generic
+/// table).
 public enum SystemCall {
     CLOSE(3, 57),
     COPY_FILE_RANGE(326, 285),

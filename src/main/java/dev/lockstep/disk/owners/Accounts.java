@@ -13,21 +13,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The users or groups of this machine, looked up through the C library, so that directory services work. Answers
-/// are cached for [#AGE_NANOS]. Root has no name here, because files of root on one node must never become files of
-/// root on another. Any thread; a lookup may take as long as the directory service does.
+/// Looks up the users or groups of this machine through the C library, so that directory services work. Results
+/// are cached for [#AGE_NANOS]. This class gives root no name, because root's files on one node must never become
+/// root's files on another node. Thread-safe. A lookup blocks for as long as the directory service takes.
 ///
-/// An id without a name is replicated as `+1001`, which chown(1) takes as well. No account can have that name: a
-/// plus sign begins a special line in `/etc/passwd`. Numbers alone are names in some directory services.
+/// An id without a name is replicated as `+1001`, a form that chown(1) also accepts. No account can have such a
+/// name, because a plus sign begins a special line in `/etc/passwd`. A bare number would be ambiguous, because
+/// some directory services use numbers as names.
 ///
-/// In a cluster that replicates owners by number, every id is replicated so, root as `+0`, and a number is set
-/// whatever its name is here.
+/// In a cluster that replicates owners by number, every id is replicated in this form, and root is `+0`. Each
+/// node then sets the numeric id regardless of the name that the id has locally.
 final class Accounts {
-    /// The id of an unknown name. chown(2) leaves the owner unchanged for it.
+    /// The id that represents an unknown name. Passing it to chown(2) leaves the owner unchanged.
     static final int UNKNOWN = -1;
 
     private static final long AGE_NANOS = 10_000_000_000L;
-    /// The cache is cleared at this size.
+    /// The maximum number of cached results. The cache is cleared when it reaches this size.
     private static final int KEPT_MAX = 1000;
 
     private static final int RECORD_BYTES = 64;
@@ -48,7 +49,7 @@ final class Accounts {
     private final BooleanSupplier isByNumber;
     private final Map<Object, Answer> answers = new ConcurrentHashMap<>();
 
-    /// @param group      primary group of a user
+    /// @param group the primary group, if the account is a user
     /// @param isAnswered false if the lookup failed
     private record Account(String name, int id, int group, boolean isAnswered) {
         private boolean isNameless() {
@@ -65,12 +66,12 @@ final class Accounts {
         this.isByNumber = isByNumber;
     }
 
-    /// @param clock monotonic, nanoseconds
+    /// @param clock a monotonic clock in nanoseconds
     static Accounts users(LongSupplier clock, BooleanSupplier isByNumber) {
         return new Accounts("getpwuid_r", "getpwnam_r", clock, isByNumber);
     }
 
-    /// @param clock monotonic, nanoseconds
+    /// @param clock a monotonic clock in nanoseconds
     static Accounts groups(LongSupplier clock, BooleanSupplier isByNumber) {
         return new Accounts("getgrgid_r", "getgrnam_r", clock, isByNumber);
     }
@@ -81,14 +82,15 @@ final class Accounts {
                 name, FunctionDescriptor.of(ValueLayout.JAVA_INT, number, number, number, number, number));
     }
 
-    /// @return empty for root and for ids without a name
+    /// Returns the local name of an id, or an empty string for root and for ids without a name.
     String name(int id) {
         return id == 0 ? "" : account(id).name();
     }
 
-    /// The name to replicate: an id without a name gets its number.
+    /// Returns the name under which an id is replicated. An id without a name is replicated as a number, such as
+    /// `+1001`.
     ///
-    /// @return by name: empty for root, and if the lookup fails
+    /// @return the name; if owners are replicated by name, it is empty for root and if the lookup fails
     String agreedName(int id) {
         if (id != UNKNOWN && isByNumber.getAsBoolean()) {
             return NUMBER + Integer.toUnsignedString(id);
@@ -100,8 +102,9 @@ final class Accounts {
         return account.isNameless() ? NUMBER + Integer.toUnsignedString(id) : account.name();
     }
 
-    /// The id of a replicated name. By name, a number that has a name on this node belongs to somebody else, who
-    /// must not get the rights.
+    /// Returns the local id for a replicated name. If owners are replicated by name, a replicated number is
+    /// rejected if it has a name on this node. That account belongs to a different person, who must not get
+    /// access.
     ///
     /// @return [#UNKNOWN] for the name of root and for unknown or empty names
     int id(String name) {
@@ -119,7 +122,7 @@ final class Accounts {
         return name.equals(ROOT_NUMBER) || number(name) != UNKNOWN;
     }
 
-    /// The id in a replicated name like `+1001`; [#UNKNOWN] for all others.
+    /// Parses the id in a replicated name such as `+1001`. Returns [#UNKNOWN] for any other name.
     static int number(String name) {
         if (name.length() < 2 || name.length() > 1 + DIGITS_MAX || name.charAt(0) != NUMBER || name.charAt(1) == '0') {
             return UNKNOWN;
@@ -157,11 +160,11 @@ final class Accounts {
         return asked;
     }
 
-    /// @return null if the lookup fails temporarily
+    /// @return the result of the lookup, or null if the lookup failed temporarily
     private @Nullable Account ask(Object idOrName) {
         for (long textBytes = TEXT_BYTES; ; textBytes *= 4) {
             try (Arena arena = Arena.ofConfined()) {
-                // struct passwd and struct group both begin with name, password, id.
+                // Both struct passwd and struct group begin with the name, the password and the id.
                 MemorySegment record = arena.allocate(RECORD_BYTES, 8);
                 MemorySegment texts = arena.allocate(textBytes);
                 MemorySegment found = arena.allocate(ValueLayout.JAVA_LONG);

@@ -29,14 +29,15 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The users of this machine and their access to files, by permission bits and access control lists. Any thread; a
-/// lookup may take as long as the directory service does.
+/// Looks up the users of this machine, and checks their access to files according to permission bits and access
+/// control lists. Thread-safe. A lookup blocks for as long as the directory service takes.
 public final class LocalUsers {
     public static final int READ = 4;
     public static final int WRITE = 2;
-    /// For directories.
+    /// The permission to enter a directory (the execute bit).
     public static final int SEARCH = 1;
-    /// As `ls -l` needs it. The kernel checks these two one by one, so different groups may grant them.
+    /// The permissions that `ls -l` needs on a directory. The kernel checks the two bits separately, so they may
+    /// be granted through different groups.
     public static final int LIST = READ | SEARCH;
 
     private static final MethodHandle GROUPS_OF = NativeCalls.function(
@@ -47,14 +48,14 @@ public final class LocalUsers {
                     ValueLayout.JAVA_INT,
                     ValueLayout.JAVA_LONG,
                     ValueLayout.JAVA_LONG));
-    /// NGROUPS_MAX of the kernel, plus the primary group.
+    /// The maximum number of groups of a user: the kernel's NGROUPS_MAX, plus the primary group.
     private static final int GROUPS_MAX = 65_537;
     private static final int GROUPS_USUAL = 64;
     private static final long AGE_NANOS = 10_000_000_000L;
     private static final int KEPT_MAX = 1000;
     private static final int SET_GROUP = 02000;
     private static final int UMASK = 022;
-    /// An id that no entry and no list has.
+    /// An id that never occurs as the owner or group of a file, or in an access control list.
     private static final int STRANGER = -2;
 
     private final LongSupplier clock;
@@ -65,7 +66,7 @@ public final class LocalUsers {
 
     private record Memberships(Set<Integer> groups, long sinceNanos) {}
 
-    /// @param clock monotonic, nanoseconds
+    /// @param clock a monotonic clock in nanoseconds
     public LocalUsers(LongSupplier clock) {
         this(clock, () -> false);
     }
@@ -78,13 +79,13 @@ public final class LocalUsers {
         this.owners = new Owners(clock, isByNumber);
     }
 
-    /// A name to show to the user.
+    /// Returns the name of a local user id, for display.
     public String name(int user) {
         String name = users.name(user);
         return user == 0 ? "root" : name.isEmpty() ? "user " + user : name;
     }
 
-    /// A replicated name to show to the user.
+    /// Formats a replicated owner for display.
     public static String shown(String owner) {
         if (owner.equals(Accounts.ROOT_NUMBER)) {
             return Owners.ROOT;
@@ -93,9 +94,10 @@ public final class LocalUsers {
         return number == Accounts.UNKNOWN ? owner : "user " + Integer.toUnsignedString(number);
     }
 
-    /// The id of a user. Java shows only its name, or the number if it has none.
+    /// Returns the numeric id of a user. Java exposes only the user's name, or the number if the user has no
+    /// name.
     ///
-    /// @return empty if unknown
+    /// @return empty if the user is unknown
     public OptionalInt id(UserPrincipal user) throws IOException {
         int id = users.id(user.getName());
         if (id != Accounts.UNKNOWN) {
@@ -119,9 +121,10 @@ public final class LocalUsers {
         return id != Accounts.UNKNOWN && groupsOf(user).contains(id);
     }
 
-    /// The attributes that the kernel gives a file or directory which a user creates with the usual umask.
+    /// Returns the attributes that the kernel would give a new file or directory if the user created it with
+    /// umask 022.
     ///
-    /// @param directory the parent, with its access control lists
+    /// @param directory the stat data of the parent directory, including its access control lists
     public Attributes ofNew(int user, Kind kind, Stamp directory) {
         int asked = kind == Kind.DIRECTORY ? 0777 : 0666;
         AccessList defaults = lists(directory).defaults();
@@ -131,10 +134,12 @@ public final class LocalUsers {
         Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
         Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
         if (owners.isByNumber()) {
-            // Requests with a credential count as root's. Their files belong to the owner of the directory.
+            // An API request with a credential counts as a request by root. Its files get the owner of the
+            // directory.
             return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
         }
-        // Without a name the file would get the group of a symlink that it replaces.
+        // Name the group root explicitly. With an empty group, the file would get the group of a symlink that it
+        // replaces.
         boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
         return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
     }
@@ -147,8 +152,10 @@ public final class LocalUsers {
         return user != 0 && users.id(agreed.owner()) == user;
     }
 
-    /// @param rights all that are requested
-    /// @param entry  with its access control lists
+    /// Checks whether a user has the given permissions on a file on disk.
+    ///
+    /// @param rights the permissions to check, all of which are required
+    /// @param entry the stat data of the file, including its access control lists
     public boolean may(int user, int rights, Stamp entry) {
         return may(user, groupsOf(user), rights, entry);
     }
@@ -163,11 +170,12 @@ public final class LocalUsers {
         return rights == LIST ? IntStream.of(READ, SEARCH) : IntStream.of(rights);
     }
 
-    /// Whether somebody besides root has a permission for one entry, and lacks one for another. Considers the users
-    /// that the entries name, and strangers in up to two of the groups that they name.
+    /// Checks whether any user other than root has the permission `has` on the entry `open`, but does not have
+    /// the permission `lacks` on the entry `closed`. The check covers the users that the two entries name, and
+    /// hypothetical other users who belong to at most two of the groups that the entries name.
     ///
-    /// @param open   with its access control lists
-    /// @param closed with its access control lists
+    /// @param open the stat data of the first entry, including its access control lists
+    /// @param closed the stat data of the second entry, including its access control lists
     public boolean isAnybodyOnlyIn(Stamp open, int has, Stamp closed, int lacks) {
         Set<Integer> named = new HashSet<>(List.of(open.owner(), closed.owner()));
         Set<Integer> teams = new HashSet<>(List.of(open.group(), closed.group(), STRANGER));
@@ -185,11 +193,11 @@ public final class LocalUsers {
                         .anyMatch(both -> isOnlyIn.test(STRANGER, both));
     }
 
-    /// Gives an entry the permission bits and access control lists of another one. On a file system without lists,
-    /// nobody gets more than they allow.
+    /// Copies the permission bits and access control lists of `like` to another entry. On a file system without
+    /// access control lists, sets a mode that grants nobody more than the lists do.
     ///
-    /// @param like with its access control lists
-    /// @return false if the entry lacks an access list now
+    /// @param like the stat data to copy from, including its access control lists
+    /// @return false if `like` has an access list that could not be set
     public static boolean allowLike(Stamp like, Rights rights) throws FolderException {
         int mode = like.mode() & Attributes.MODE_MASK;
         AccessLists lists = lists(like);
@@ -200,8 +208,10 @@ public final class LocalUsers {
         return lists.access().isEmpty();
     }
 
-    /// @param rights all that are requested
-    /// @param agreed replicated attributes of an entry, which may be missing on this disk
+    /// Checks whether a user has the given permissions according to replicated attributes.
+    ///
+    /// @param rights the permissions to check, all of which are required
+    /// @param agreed the replicated attributes of an entry, which does not have to exist on this disk
     public boolean may(int user, int rights, Attributes agreed) {
         AccessList named = AccessLists.in(agreed.group()).access();
         AccessList list = named.isEmpty()
@@ -237,7 +247,7 @@ public final class LocalUsers {
         return few.isEmpty() ? ask(name, own, GROUPS_MAX) : few;
     }
 
-    /// @return empty if there are more than `room`
+    /// @return the user's groups, or an empty set if there are more than `capacity`
     private static Set<Integer> ask(String name, int own, int room) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment ids = arena.allocate(ValueLayout.JAVA_INT, room);

@@ -20,24 +20,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Translates the owners and permissions of entries. The nodes agree on names, the disk stores ids, and a node may
-/// lack a name or the permission to set it. So the index has both the agreed attributes and those that this node
-/// could set. As long as the latter are unchanged on disk, nobody has changed the owner. Any thread.
+/// Translates owners and permissions between the cluster and the local disk. The cluster agrees on names, but the
+/// disk stores ids, and a node may not know a name or may not be permitted to set it. The folder index therefore
+/// stores both the agreed (replicated) attributes and the attributes that this node was able to set. As long as
+/// the disk still has the latter, nobody has changed the owner. Thread-safe.
 ///
-/// An empty name leaves the choice to each node: a file that root created, or that somebody without a name owned
-/// under an older build. It gets another one only when somebody changes the owner on disk.
+/// An empty name lets each node choose the owner. It is used for a file that root created, and for a file whose
+/// owner had no name under an older release. Such a file gets a name only when somebody changes its owner on
+/// disk.
 ///
-/// A cluster may agree to replicate owners by number, root included, and with them the setgid and sticky bits of
-/// directories. That changes no entry: an owner, a group or a bit stays as agreed until it changes on a disk.
+/// A cluster can switch to replicating owners by number. This includes root, and the setgid and sticky bits of
+/// directories. The switch itself changes no entry: each owner, group and bit keeps its agreed value until it
+/// changes on a disk.
 public final class Owners {
-    /// Maximum number of names in the status.
+    /// The maximum number of problems with owners that the status lists.
     private static final int UNSET_MAX = 10;
 
     private static final int GROUP_READS = 040;
     private static final int OTHERS_READ = 04;
 
-    /// The replicated owner of a file that was given to root. Another node makes it root's only if its directory
-    /// is root's there.
+    /// The replicated owner of a file whose owner was changed to root. Another node makes root the owner only if
+    /// root owns the file's directory on that node.
     static final String ROOT = "root";
 
     private final BooleanSupplier isByNumber;
@@ -47,8 +50,8 @@ public final class Owners {
     private volatile Set<String> unsetBefore = Set.of();
     private volatile boolean wereCompared;
 
-    /// @param clock monotonic, nanoseconds
-    /// @param isByNumber whether the cluster has agreed on numbers by now
+    /// @param clock a monotonic clock in nanoseconds
+    /// @param isByNumber whether the cluster currently replicates owners by number
     public Owners(LongSupplier clock, BooleanSupplier isByNumber) {
         this.isByNumber = isByNumber;
         this.users = Accounts.users(clock, isByNumber);
@@ -59,11 +62,11 @@ public final class Owners {
         return isByNumber.getAsBoolean();
     }
 
-    /// The replicated attributes of an entry on disk. If the attributes on disk are unchanged since this node set
-    /// them, returns the agreed ones.
+    /// Returns the attributes to replicate for an entry on disk. If the attributes on disk have not changed since
+    /// this node set them, returns the agreed attributes.
     ///
-    /// @param agreed the attributes that folder and catalog last had in common; null for a new entry
-    /// @param left   the stamp after this node last set or recorded the attributes
+    /// @param agreed the attributes on which the folder and the catalog last agreed; null for a new entry
+    /// @param left the stat data from when this node last set or recorded the attributes
     public Attributes attributesOf(Stamp now, @Nullable Attributes agreed, @Nullable Stamp left) {
         int bits = isByNumber() ? now.directoryBits() : 0;
         if (agreed == null || left == null) {
@@ -71,7 +74,8 @@ public final class Owners {
             return allowing(owned, lists(now), AccessLists.NONE, AccessLists.NONE)
                     .withDirectoryBits(bits);
         }
-        // Another directory of the same name has its own bits, and a file has none.
+        // If the inode was replaced, the setgid and sticky bits count as changed: a new directory has its own
+        // bits, and a file has none.
         int changed =
                 !now.isSameInode(left) ? Attributes.DIRECTORY_BITS : isByNumber() ? bits ^ left.directoryBits() : 0;
         return edited(now, agreed, left).withDirectoryBits((agreed.directoryBits() & ~changed) | (bits & changed));
@@ -101,15 +105,16 @@ public final class Owners {
         return allowing(owned, now.lists() == null ? lists(left) : lists(now), lists, lists(left));
     }
 
-    /// Whether an id on disk still means the agreed name. By number, a new file of root is root's also where it
-    /// replaces one whose owner each node chose.
+    /// Whether an id on disk is unchanged and still represents the agreed name. There is one exception if owners
+    /// are replicated by number: a new file of root counts as root's when it replaces a file that had no agreed
+    /// owner.
     private boolean isLeft(int id, int left, String agreed, boolean isSameFile) {
         return id == left && (isSameFile || id != 0 || !agreed.isEmpty() || !isByNumber());
     }
 
-    /// The name of an owner that a program has set.
+    /// Returns the name to replicate for an owner or group that a program has set.
     ///
-    /// @param isSameFile false if the file was replaced: a new file of root leaves the choice to the other nodes
+    /// @param isSameFile false if the file was replaced; for a new file of root, the other nodes choose the owner
     private String given(Accounts accounts, int id, String agreed, boolean isSameFile) {
         if (isByNumber()) {
             return accounts.agreedName(id);
@@ -120,15 +125,18 @@ public final class Owners {
         return id == 0 && isSameFile ? ROOT : accounts.agreedName(id);
     }
 
-    /// Whether an agreed root or number is on disk. The number may have a name here.
+    /// Whether the agreed owner is root or a number, and the id on disk matches it. It does not matter whether
+    /// the number has a name on this node.
     private static boolean isSet(String agreed, int id) {
         return id == 0 ? agreed.equals(ROOT) : id != Accounts.UNKNOWN && Accounts.number(agreed) == id;
     }
 
-    /// The agreed attributes with the ids and the setgid and sticky bits of this node. No bit is taken away.
+    /// Converts agreed attributes to numeric form, using the ids that the entry has on this node. The entry's
+    /// local setgid and sticky bits are added, and no agreed bit is removed.
     ///
-    /// @param left the stamp that was recorded with them
-    /// @return empty if this node has not set all that was agreed: its ids would change who has rights
+    /// @param left the stat data that was recorded with the agreed attributes
+    /// @return empty if this node could not set all agreed attributes, because its ids would then change who has
+    ///     access
     public Optional<Attributes> inNumbers(Attributes agreed, Stamp left) {
         String group = AccessLists.groupIn(agreed.group());
         AccessLists lists = AccessLists.in(agreed.group());
@@ -145,14 +153,15 @@ public final class Owners {
                 .filter(_ -> AccessLists.in(listed).equals(numbered));
     }
 
-    /// Whether owner, group and all users and groups in the lists are numbers.
+    /// Whether the owner, the group, and all users and groups in the access control lists are numeric ids.
     public static boolean hasNumbersOnly(Attributes agreed) {
         return Accounts.isNumber(agreed.owner())
                 && Accounts.isNumber(AccessLists.groupIn(agreed.group()))
                 && AccessLists.in(agreed.group()).named().stream().allMatch(who -> Accounts.isNumber(who.substring(2)));
     }
 
-    /// These attributes as an old build without access control lists would have set them.
+    /// Returns the attributes without access control lists, as a release that does not support them would have
+    /// set them.
     public static Attributes withoutLists(Attributes attributes) {
         return attributes.ownedBy(attributes.owner(), AccessLists.groupIn(attributes.group()));
     }
@@ -161,9 +170,10 @@ public final class Owners {
         return stamp.lists() == null ? AccessLists.NONE : AccessLists.parse(stamp.lists());
     }
 
-    /// The permissions to replicate. Lists that cannot be replicated are omitted.
+    /// Returns the attributes with the permissions to replicate. Access control lists that cannot be replicated
+    /// are omitted.
     ///
-    /// @param seen with the mode on disk, and the group's name without lists
+    /// @param seen attributes that have the mode on disk, and the group's name without lists
     private Attributes allowing(Attributes seen, AccessLists now, AccessLists agreed, AccessLists left) {
         if (now.isEmpty() && agreed.isEmpty()) {
             return seen;
@@ -181,10 +191,11 @@ public final class Owners {
                 mode, seen.mtimeNanos(), seen.owner(), isNamed ? lists.behind(seen.group()) : seen.group());
     }
 
-    /// @param who a user or group by id, such as `u:5`
-    /// @return such as `u:games`; empty if it cannot be replicated
+    /// @param who a user or group given by id, such as `u:5`
+    /// @return the same user or group by name, such as `u:games`; empty if it cannot be replicated
     private String name(String who, AccessLists agreed) {
-        // A name from before the numbers stays. Else it would count as missing here, and could not be removed.
+        // Keep a name that was agreed before the switch to numeric owners. Otherwise the name would count as
+        // missing on this node, and could never be removed from the list.
         for (String known : isByNumber() ? agreed.named() : List.<String>of()) {
             if (id(known).equals(who)) {
                 return known;
@@ -205,10 +216,11 @@ public final class Owners {
         return who.startsWith("u") ? users : groups;
     }
 
-    /// Whether the record of a file may lack its access control lists. Older builds did not record them, so their
-    /// files are read once until all have been compared.
+    /// Whether a file may have access control lists that its index record does not contain. Older releases did
+    /// not record the lists. For their records, the lists are read from disk until the whole folder has been
+    /// compared once.
     ///
-    /// @param recorded an unchanged stamp
+    /// @param recorded the recorded stat data, which still matches the file
     public boolean mayMissLists(FolderRoot root, RelativePath path, Stamp recorded) {
         if (recorded.lists() != null || wereCompared) {
             return false;
@@ -221,12 +233,13 @@ public final class Owners {
         }
     }
 
-    // --- placing ---
+    // --- setting owners and permissions ---
 
-    /// The stamp from which an existing entry takes an owner that cannot be set. The entry keeps its owner, but
-    /// one given to root becomes root's if its directory is.
+    /// Returns the stat data whose owner and group an existing entry falls back to if the wanted ones cannot be
+    /// set. The entry normally keeps its current owner. If the wanted owner is root and root owns the parent
+    /// directory, the fallback is root. The same rule applies to the group.
     ///
-    /// @return for [#give]
+    /// @return the `like` argument for [#give]
     public static Stamp like(Attributes wanted, Stamp now, Location at) throws FolderException {
         boolean isOwner = wanted.owner().equals(ROOT);
         boolean isGroup = AccessLists.groupIn(wanted.group()).equals(ROOT);
@@ -238,19 +251,20 @@ public final class Owners {
                         isGroup && directory.group() == 0 ? 0 : now.group());
     }
 
-    /// The attributes to set on an existing entry: it keeps the setgid and sticky bits that only this node has.
+    /// Returns the attributes to set on an existing entry, which preserve the setgid and sticky bits that exist
+    /// only on this node.
     ///
-    /// @param before its replicated attributes so far
+    /// @param before the previous replicated attributes of the entry
     public static Attributes keepingOwnBits(Attributes wanted, Attributes before, Stamp now) {
         return wanted.withDirectoryBits(wanted.directoryBits() | (now.directoryBits() & ~before.directoryBits()));
     }
 
-    /// Sets the owner and permissions of an entry. If a user or group does not exist on this node, or cannot be
-    /// set, uses that of `like`.
+    /// Sets the owner and permissions of an entry. If the wanted user or group does not exist on this node or
+    /// cannot be set, the owner or group of `like` is used instead.
     ///
-    /// @param now    the entry on disk, with its access control lists
-    /// @param like   the replaced entry, or the parent directory
-    /// @return `now` with the new owner and permissions
+    /// @param now the current stat data of the entry, including its access control lists
+    /// @param like the stat data of the replaced entry, or of the parent directory
+    /// @return a copy of `now` with the new owner and permissions
     public Stamp give(Attributes wanted, Stamp now, Stamp like, Rights rights) throws FolderException {
         Stamp owned = giveAway(wanted, now, like, rights);
         if (now.kind() == Kind.SYMLINK) {
@@ -280,7 +294,8 @@ public final class Owners {
         return owned.allowing(wanted.mode(), "");
     }
 
-    /// Whether a file has its time, and all that [#give] would set.
+    /// Whether a file already has the wanted modification time, and the owner and permissions that [#give] would
+    /// set.
     public boolean isGiven(Attributes wanted, Stamp now, Stamp like) {
         return now.mode() == wanted.mode()
                 && now.mtimeNanos() == wanted.mtimeNanos()
@@ -289,8 +304,8 @@ public final class Owners {
                 && owned(wanted, now, like).equals(now);
     }
 
-    /// Whether a file has these numbers and permissions already, as after a conversion. [#give] would only clear its
-    /// setuid and setgid bits.
+    /// Whether a file already has these numeric owners and permissions, as it does after a conversion to numeric
+    /// owners. Calling [#give] would then change nothing except for clearing the file's setuid and setgid bits.
     public boolean hasNumbersOf(Attributes wanted, Stamp now) {
         return isByNumber()
                 && now.kind() == Kind.FILE
@@ -310,7 +325,7 @@ public final class Owners {
         if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
             return wanted;
         }
-        // Setting only one of the two may be permitted.
+        // Setting both failed, but the process may be permitted to set only the owner or only the group.
         return now.ownedBy(
                 allowed(now.owner(), wanted.owner(), like.owner(), id -> rights.chown(id, Accounts.UNKNOWN)),
                 allowed(now.group(), wanted.group(), like.group(), id -> rights.chown(Accounts.UNKNOWN, id)));
@@ -329,9 +344,10 @@ public final class Owners {
 
     // --- owners that could not be set ---
 
-    /// Records whether owner, group and access control lists on disk are the agreed ones.
+    /// Compares the owner, group and access control lists on disk with the agreed values, and records any
+    /// differences for the status.
     ///
-    /// @param file its name
+    /// @param file the name of the file, for the message
     public void compare(Attributes agreed, Stamp left, Name file) {
         if (unset.size() >= UNSET_MAX) {
             return;
@@ -360,8 +376,8 @@ public final class Owners {
         }
     }
 
-    /// An entry that root has closed on another node gets the owner and group of its directory here, who can read
-    /// it.
+    /// Returns the local user or group that can read a file which root has made private on another node. This can
+    /// happen because such a file gets the owner and group of its directory on this node.
     private Optional<String> closedReader(Attributes agreed, Stamp left) {
         if ((agreed.mode() & OTHERS_READ) != 0) {
             return Optional.empty();
@@ -380,7 +396,7 @@ public final class Owners {
         return name.isEmpty() ? Integer.toUnsignedString(id) : name;
     }
 
-    /// Names one entry for each kind of difference.
+    /// Adds a message unless one with the same start exists, so that each kind of difference names only one file.
     private void addOnce(String start, String end) {
         if (unset.stream().noneMatch(line -> line.startsWith(start))) {
             unset.add(start + end);
@@ -410,16 +426,16 @@ public final class Owners {
         return Integer.toUnsignedString(number) + (other.isEmpty() ? " is not set here" : " is " + other + " here");
     }
 
-    /// Call this after each comparison of the whole folder. Drops the names that the comparison did not find
-    /// again.
+    /// Call this after each comparison of the whole folder. It discards the recorded differences that this
+    /// comparison did not find again.
     public void wereCompared() {
         wereCompared = true;
         unsetBefore = unset;
         unset = new ConcurrentSkipListSet<>();
     }
 
-    /// Users, groups and access control lists that should be set in this folder but are not; empty if there are
-    /// none.
+    /// Describes the users, groups and access control lists that should be set in this folder but are not.
+    /// Returns an empty string if there are none.
     public String unset() {
         Set<String> all = new TreeSet<>(unsetBefore);
         all.addAll(unset);

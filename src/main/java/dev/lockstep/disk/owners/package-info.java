@@ -1,5 +1,5 @@
-/// The users and groups of this machine. In: names and permissions as the cluster has them. Out: the numbers that
-/// this disk stores, and whether a user may read or write a file.
+/// Looks up the users and groups of this machine. Translates between the replicated names and permissions and the
+/// numeric ids on the local disk, and decides whether a user may read or write a file.
 ///
 /// May use `folder`, `folder.metadata` and `linux`.
 @NullMarked

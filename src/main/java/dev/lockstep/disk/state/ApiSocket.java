@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The Unix socket of a node's API. Commands try it before the TCP port, which any user of the machine can take
-/// while the node is down. Only the node's user and root can write to the socket's directory.
+/// The Unix socket of a node's API. Commands try the socket before the TCP port, because any local user could
+/// bind the port while the node is down. Only the node's user and root can write to the socket's directory.
 public final class ApiSocket {
     private static final String SERVICE_DIRECTORY = "/run/lockstep";
-    /// The packaged service's socket, open to all users. systemd creates the directory (`RuntimeDirectory=`).
+    /// The socket of the packaged service, which all users may connect to. systemd creates its directory
+    /// (`RuntimeDirectory=`).
     public static final Path OF_SERVICE = Path.of(SERVICE_DIRECTORY, "api");
 
     /// `sockaddr_un` holds 108 bytes (unix(7)), of which the JDK uses at most 106.
@@ -20,15 +21,16 @@ public final class ApiSocket {
 
     private ApiSocket() {}
 
-    /// The socket of a node that is not the packaged service, for its own user and root.
+    /// Returns the socket of a node that is not the packaged service. Only the node's user and root can connect
+    /// to it.
     public static Path in(Path state) {
         return state.resolve("api.sock");
     }
 
-    /// Chooses the path to listen on and removes the socket of a killed node.
+    /// Chooses the path to listen on, and removes a stale socket that a killed node has left there.
     ///
-    /// @param state state directory, locked by the caller
-    /// @param isFirst whether it is the node of the first folder of this process
+    /// @param state the state directory, which the caller has locked
+    /// @param isFirst whether the node serves the first folder of this process
     /// @return null if the path is too long for a socket, or a running node uses it
     public static @Nullable Path free(Path state, boolean isFirst) throws IOException {
         boolean isService = isFirst && SERVICE_DIRECTORY.equals(System.getenv("RUNTIME_DIRECTORY"));

@@ -9,16 +9,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// A small text file of the state directory whose first line is a checksum of the rest.
+/// Reads and writes small text files in the state directory. The first line of such a file is a checksum of the
+/// rest.
 public final class CheckedFile {
     private CheckedFile() {}
 
-    /// Durable on return.
+    /// Writes the file with its checksum, and makes it durable.
     public static void write(DurableFiles files, Path state, String name, String text) throws IOException {
         files.write(state.resolve(name), Bytes.utf8(checksum(text) + "\n" + text));
     }
 
-    /// @return empty if there is no such file
+    /// @return the text without the checksum, or empty if the file does not exist
     /// @throws DamagedFile if the checksum is wrong
     public static Optional<String> read(Path state, String name) throws IOException {
         try {

@@ -3,7 +3,7 @@ package dev.lockstep.disk.state;
 import dev.lockstep.base.model.LostStore;
 import java.nio.file.Path;
 
-/// A small file of the state directory has a wrong checksum.
+/// Thrown if a small file in the state directory has a wrong checksum.
 public final class DamagedFile extends LostStore {
     private static final long serialVersionUID = 1;
 

@@ -10,13 +10,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/// Checks the permissions of this process on a directory. `Files.isWritable` ignores capabilities.
+/// Checks the permissions of this process on a directory. `Files.isWritable` is not suitable, because it ignores
+/// capabilities.
 public final class DirectoryAccess {
     private static final int CURRENT_DIRECTORY = -100;
     private static final int READ_WRITE_ENTER = 4 | 2 | 1;
     private static final int AS_EFFECTIVE_USER = 0x200;
 
-    /// The function of the C library, which also works on kernels without faccessat2(2).
+    /// The C library's faccessat(3), which also works on kernels without faccessat2(2).
     private static final MethodHandle FACCESSAT =
             NativeCalls.function("faccessat", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
 

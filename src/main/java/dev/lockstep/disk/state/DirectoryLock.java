@@ -7,9 +7,10 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A lock on a directory itself, by `flock(2)` on its descriptor. It needs no lock file, holds for every path of
-/// the directory, and ends with the process. Unlike the JDK's file locks, it also excludes other threads of the
-/// process, and is not lost when the process opens and closes the directory elsewhere.
+/// Locks a directory by calling `flock(2)` on the directory itself. The lock needs no lock file, applies to every
+/// path that leads to the directory, and is released when the process exits. Unlike the JDK's file locks, it also
+/// excludes other threads of this process. It is not lost when the process opens and closes the directory
+/// elsewhere.
 final class DirectoryLock implements AutoCloseable {
     private static final int CURRENT_DIRECTORY = -100;
     private static final int READ_ONLY_CLOSE_ON_EXEC = 0x80000;
@@ -24,7 +25,7 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /// @return empty if another process or thread holds the lock
-    /// @throws IOException if the directory cannot be opened, or its file system has no locks
+    /// @throws IOException if the directory cannot be opened, or its file system does not support locks
     static Optional<DirectoryLock> tryLock(Path directory) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             long path = arena.allocateFrom(directory.toString()).address();

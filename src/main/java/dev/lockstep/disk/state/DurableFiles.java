@@ -12,30 +12,31 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/// Writes small files that appear whole or not at all. Stateless.
+/// Writes small files atomically, so that a reader never sees a partial file. Stateless.
 public class DurableFiles {
     static final String PRIVATE = "rw-------";
     private static final String OWNER = "unix:uid,gid";
 
-    /// Durable on return. An exception names the file.
+    /// Replaces a file atomically, and makes it durable. The message of any exception names the file.
     ///
-    /// @param target staged beside it as `<name>.new`
+    /// @param target the file to write; the bytes are first written to `<name>.new` in the same directory
     public void write(Path target, Bytes bytes) throws IOException {
         Path staged = target.resolveSibling(target.getFileName() + ".new");
         stage(staged, bytes, PRIVATE);
         place(staged, target);
     }
 
-    /// Like [#write], without waiting for the disk: a power loss may leave the old file, or an empty one.
+    /// Like [#write], but without fsync. A power loss may leave the old file or an empty file.
     public void writeWithoutSync(Path target, Bytes bytes) throws IOException {
         Path staged = Files.write(target.resolveSibling(target.getFileName() + ".new"), bytes.unsafeArray());
         Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Like [#write], for a file of the administrator: its owner, its mode and a symlink to it stay.
+    /// Like [#write], for a file that belongs to the administrator. Preserves the file's owner, its mode and any
+    /// symlink to it.
     ///
-    /// @return false, and nothing has changed, if no other file can replace it: it is a mount point, or this
-    ///     process may not write to its directory or give a file its owner
+    /// @return false if the file cannot be replaced and was left unchanged. This happens if the file is a mount
+    ///     point, or if this process may not write to its directory or set its owner
     public boolean tryRewrite(Path file, Bytes bytes) throws IOException {
         boolean exists = Files.exists(file);
         Path target = exists ? file.toRealPath() : file.toAbsolutePath();
@@ -63,7 +64,7 @@ public class DurableFiles {
         }
     }
 
-    /// Like [#stage], in place: a file that exists keeps its name and its attributes throughout.
+    /// Like [#stage], but writes in place, so an existing file keeps its name and its attributes throughout.
     public void overwrite(Path staged, Bytes bytes) throws IOException {
         try (FileChannel out = FileChannel.open(
                 staged, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -73,7 +74,8 @@ public class DurableFiles {
         }
     }
 
-    /// Creates or replaces a file. Its bytes are durable on return, its name is not.
+    /// Creates or replaces a file, and makes its content durable. The directory is not synced, so the name is not
+    /// yet durable.
     public void stage(Path staged, Bytes bytes, String permissions) throws IOException {
         try {
             Files.deleteIfExists(staged);
@@ -93,7 +95,7 @@ public class DurableFiles {
         out.force(true);
     }
 
-    /// Renames a staged file to its target, which is replaced. Durable on return.
+    /// Renames a staged file over its target, and makes the rename durable.
     public void place(Path staged, Path target) throws IOException {
         try {
             Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
@@ -103,14 +105,15 @@ public class DurableFiles {
         }
     }
 
-    /// Makes the bytes of a file durable, or the names in a directory.
+    /// Calls fsync, which makes the content of a file or the names in a directory durable.
     public void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /// Adds operation and path to the message of an exception; the JDK omits them for some causes.
+    /// Adds the operation and the path to the message of an exception, because the JDK omits them for some
+    /// errors.
     static IOException named(String operation, Path path, IOException failed) {
         String reason = String.valueOf(failed.getMessage());
         if (failed instanceof FileSystemException known) {

@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Distinguishes a disk that is not mounted from one that is lost. Without its disk, a member looks like a machine
-/// with an empty one, and would be replaced. So the mount points of folder and state directory are remembered beside
-/// the settings, and `/etc/fstab` is read, too. Stateless.
+/// Distinguishes a disk that is not mounted from a disk that is lost. A member whose disk is not mounted looks
+/// like a machine with an empty disk, and would be replaced. To prevent this, the mount points of the folder and
+/// the state directory are recorded next to the settings file. `/etc/fstab` is checked as well. Stateless.
 ///
-/// @param record the file with the mount points, one in each line
+/// @param record the file that lists the mount points, one per line
 public record ExpectedMounts(Machine machine, Path record, Path fstab) {
     public static ExpectedMounts beside(Path settings) {
         return new ExpectedMounts(
@@ -25,8 +25,8 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                 Path.of("/etc/fstab"));
     }
 
-    /// Remembers where the directories of a member are mounted now. Durable on return. Does nothing if the settings
-    /// are on a read-only file system.
+    /// Durably records the mount points on which a member's folder and state directory currently are. Does
+    /// nothing if the settings are on a read-only file system.
     public void remember(NodeHome home) {
         List<Path> mounted = machine.mountPoints();
         String text = directories(home)
@@ -47,13 +47,13 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                 new DurableFiles().write(record, Bytes.utf8(text));
             }
         } catch (IOException unwritable) {
-            // The entry in fstab still counts.
+            // The failure is ignored. An entry in fstab still reveals a missing mount.
         }
     }
 
-    /// For a machine without a state.
+    /// Checks for a missing mount on a machine that appears to have no state.
     ///
-    /// @return a line for people if the disk of folder or state directory is not mounted
+    /// @return a message for the administrator if the disk of the folder or of the state directory is not mounted
     public Optional<String> obstacle(NodeHome home) {
         List<Path> mounted = machine.mountPoints();
         Predicate<Path> isAway = point -> !mounted.isEmpty()
@@ -70,7 +70,7 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                         .map(point -> unmounted(point, "remove its line from " + fstab)));
     }
 
-    /// @throws StartRefused if there is an [#obstacle]
+    /// @throws StartRefused if [#obstacle] reports that a disk is not mounted
     public void require(NodeHome home) throws StartRefused {
         Optional<String> obstacle = obstacle(home);
         if (obstacle.isPresent()) {

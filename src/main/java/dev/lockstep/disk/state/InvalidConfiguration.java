@@ -1,6 +1,6 @@
 package dev.lockstep.disk.state;
 
-/// A setting cannot be used. The message is one line with the setting and the remedy.
+/// Thrown if a setting cannot be used. The message is one line that names the setting and the remedy.
 public final class InvalidConfiguration extends StartRefused {
     public InvalidConfiguration(String line) {
         super(line);
@@ -10,7 +10,8 @@ public final class InvalidConfiguration extends StartRefused {
         super(line, isForNow);
     }
 
-    /// For a directory whose disk may not be mounted yet.
+    /// Creates an exception for a problem that may be temporary, such as a directory whose disk is not mounted
+    /// yet.
     public static InvalidConfiguration forNow(String line) {
         return new InvalidConfiguration(line, true);
     }

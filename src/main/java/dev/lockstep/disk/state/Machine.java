@@ -15,10 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Facts about the operating system and this process. Stateless.
+/// Reads facts about the operating system and this process. Stateless.
 ///
-/// @param proc             mount point of procfs, `/proc`
-/// @param fileNameEncoding encoding that this Java process uses for file names, such as `UTF-8`
+/// @param proc the mount point of procfs, normally `/proc`
+/// @param fileNameEncoding the encoding that this Java process uses for file names, such as `UTF-8`
 public record Machine(Path proc, String fileNameEncoding) {
     public static final String BOOT_ID = "lockstep.bootId";
 
@@ -30,19 +30,19 @@ public record Machine(Path proc, String fileNameEncoding) {
 
     /// Identifies a directory on this machine.
     ///
-    /// @param device of its file system; may change at a boot
-    /// @param inode  of the directory
+    /// @param device the device number of the directory's file system, which may change at a reboot
+    /// @param inode the inode number of the directory
     public record DirectoryId(String device, String inode) {}
 
-    /// Tests can set another value by the system property [#BOOT_ID].
+    /// Returns an id that changes at every boot. Tests can override it with the system property [#BOOT_ID].
     ///
-    /// @return an id that changes at every boot; empty if unknown
+    /// @return empty if the id is unknown
     public Optional<String> bootId() {
         String pretended = System.getProperty(BOOT_ID);
         return pretended != null ? Optional.of(pretended) : line(proc.resolve("sys/kernel/random/boot_id"));
     }
 
-    /// @return time of the boot in nanoseconds since 1970, accurate to a second; empty if unknown
+    /// @return the boot time in nanoseconds since 1970, accurate to a second; empty if unknown
     public OptionalLong bootNanos() {
         try (Stream<String> lines = Files.lines(proc.resolve("stat"))) {
             return lines.filter(line -> line.matches("btime \\d{1,12}"))
@@ -60,10 +60,10 @@ public record Machine(Path proc, String fileNameEncoding) {
                 String.valueOf(Files.getAttribute(directory, "unix:ino")));
     }
 
-    /// Identifies the mount that contains a directory, as `namespace/others/number`. Every start of a container or
-    /// service has its own mount namespace, and the kernel reuses the ids of namespaces and mounts. `others` is a
-    /// hash of the other mounts, which distinguishes two namespaces with the same id. Numbers of different
-    /// namespaces are not comparable.
+    /// Identifies the mount that contains a directory, in the form `namespace/others/number`. Every start of a
+    /// container or service creates a new mount namespace, and the kernel reuses the ids of namespaces and
+    /// mounts. `others` is a hash of the other mounts, which distinguishes two namespaces that have the same id.
+    /// Mount numbers from different namespaces cannot be compared.
     String mount(Path directory) {
         String table;
         List<String> mounts;
@@ -93,7 +93,7 @@ public record Machine(Path proc, String fileNameEncoding) {
         return table + "/" + Integer.toHexString(others) + "/" + number;
     }
 
-    /// @return none if they are unknown
+    /// @return all mount points, or an empty list if the mount table cannot be read
     List<Path> mountPoints() {
         try {
             return new String(Files.readAllBytes(proc.resolve("self/mountinfo")), StandardCharsets.UTF_8)
@@ -113,13 +113,13 @@ public record Machine(Path proc, String fileNameEncoding) {
                 match -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 8))));
     }
 
-    /// @return such as `java (pid 4711)`
+    /// Describes a process for a message, for example as `java (pid 4711)`.
     String program(long pid) {
         String name = line(proc.resolve(pid + "/comm")).orElse("a program");
         return Escaped.of(Bytes.utf8(name)) + " (pid " + pid + ")";
     }
 
-    /// Whether a process runs this program.
+    /// Whether the process with this id runs Lockstep.
     public boolean isLockstep(long pid) {
         return line(proc.resolve(pid + "/cmdline")).orElse("").contains("\0dev.lockstep.cli.Lockstep\0");
     }

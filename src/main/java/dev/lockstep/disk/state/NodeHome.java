@@ -3,10 +3,10 @@ package dev.lockstep.disk.state;
 import dev.lockstep.base.model.NodeId;
 import java.nio.file.Path;
 
-/// A node and its two directories.
+/// The name of a node and the paths of its two directories.
 ///
 /// @param folder the replicated directory
-/// @param state  the node's private directory
+/// @param state the node's private state directory
 public record NodeHome(NodeId node, Path folder, Path state) {
     public NodeHome {
         folder = folder.toAbsolutePath().normalize();

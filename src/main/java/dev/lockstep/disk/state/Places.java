@@ -13,19 +13,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The directories of this machine that are mounted into a folder: the lines of `/etc/fstab` with the option
-/// `x-lockstep`, see fstab(5).
+/// The directories that `lockstep place` has bind-mounted into a folder on this machine, which are called
+/// "places". Each place is a line of `/etc/fstab` with the option `x-lockstep`, see fstab(5).
 public record Places(Path fstab) {
     private static final String MARK = "x-lockstep";
 
-    /// A missing directory must not stop the boot.
+    /// The mount options. They include `nofail`, because a missing directory must not stop the machine from
+    /// booting.
     private static final String OPTIONS = "bind,nofail,x-systemd.before=lockstep.service," + MARK;
 
     private static final Pattern ESCAPED = Pattern.compile("\\\\([0-7]{3})");
     private static final Pattern TO_ESCAPE = Pattern.compile("[ \t\n\\\\]");
 
-    /// @param directory where programs use the files
-    /// @param point     its name in the folder, a whole path
+    /// @param directory the original directory, where programs use the files
+    /// @param point the full path of the mount point in the folder
     public record Mount(Path directory, Path point) {
         public Path folder() {
             return point.resolveSibling("");
@@ -36,7 +37,7 @@ public record Places(Path fstab) {
         return new Places(Path.of("/etc/fstab"));
     }
 
-    /// Empty also if the file cannot be read.
+    /// Returns all bind mounts that `lockstep place` has added, or an empty list if fstab cannot be read.
     public List<Mount> all() {
         try {
             return lines().stream().flatMap(line -> mount(line).stream()).toList();
@@ -45,7 +46,7 @@ public record Places(Path fstab) {
         }
     }
 
-    /// The places of one folder.
+    /// Returns the bind mounts that `lockstep place` has added to one folder.
     public List<Mount> of(Path folder) {
         return all().stream().filter(place -> isIn(folder, place)).toList();
     }
@@ -58,7 +59,8 @@ public record Places(Path fstab) {
         }
     }
 
-    /// The same file under its name in a folder; the path itself if it is in no place.
+    /// Translates a path below a bind-mounted directory to the path of the same file in the folder. Any other
+    /// path is returned unchanged.
     public Path inFolder(Path path) {
         return all().stream()
                 .filter(one -> path.startsWith(one.directory()))
@@ -83,7 +85,8 @@ public record Places(Path fstab) {
         return lines;
     }
 
-    /// One letter for each byte, so that other lines stay as they are.
+    /// Reads fstab as Latin-1, which maps each byte to one character, so that other lines are written back
+    /// unchanged.
     private List<String> lines() throws IOException {
         return Files.exists(fstab) ? Files.readAllLines(fstab, StandardCharsets.ISO_8859_1) : List.of();
     }
@@ -111,7 +114,7 @@ public record Places(Path fstab) {
                         String.format(Locale.ROOT, "\\\\%03o", (int) one.group().charAt(0)));
     }
 
-    /// Whole or not at all: the machine boots by this file.
+    /// Replaces fstab atomically, because the machine needs this file to boot.
     private void write(List<String> lines) throws IOException {
         String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
         if (!new DurableFiles().tryRewrite(fstab, Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)))) {

@@ -6,7 +6,7 @@ import dev.lockstep.base.model.Address;
 public final class PortCheck {
     private PortCheck() {}
 
-    /// @throws StartRefused if the port is in use; names the port and the program
+    /// @throws StartRefused if the port is in use; the message names the port and the program
     public static void requireFree(PortPurpose purpose, Address address) throws StartRefused {
         new PortHolder(Machine.real()).requireFree(purpose, address);
     }

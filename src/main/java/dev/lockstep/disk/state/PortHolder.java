@@ -21,7 +21,8 @@ public final class PortHolder {
 
     /// Binds the address briefly to check that it is free.
     ///
-    /// @throws StartRefused if the port is in use (names the program), or the machine does not have the address
+    /// @throws StartRefused if the port is in use, or the address does not belong to this machine; the message
+    ///     names the program that uses the port
     public void requireFree(PortPurpose purpose, Address address) throws StartRefused {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -31,7 +32,7 @@ public final class PortHolder {
         }
     }
 
-    /// The message for the administrator when binding an address has failed.
+    /// Builds the message that tells the administrator why an address could not be bound.
     private String inUse(PortPurpose purpose, Address address, IOException failure) {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
             return address.host() + " is no address of this machine: name one that `ip address` shows"
@@ -53,7 +54,7 @@ public final class PortHolder {
         return machine.program(pid) + (machine.isLockstep(pid) ? ", which is a Lockstep node" : "");
     }
 
-    /// @return the process that listens on the port; empty if there is none, or it belongs to another user
+    /// @return the process that listens on the port; empty if there is none, or if it belongs to another user
     public Optional<Long> pid(int port) {
         return holder(sockets(port));
     }
@@ -87,7 +88,7 @@ public final class PortHolder {
                 }
             }
         } catch (IOException foreign) {
-            // The process belongs to another user or has just ended.
+            // The process belongs to another user or has just exited.
             return false;
         }
         return false;

@@ -1,14 +1,14 @@
 package dev.lockstep.disk.state;
 
-/// The use of a port, for messages.
+/// Describes what a port is used for, in error messages.
 ///
-/// @param option changes the port
+/// @param option the command-line option that sets the port
 public record PortPurpose(String name, String option) {
     public static final PortPurpose RAFT = new PortPurpose("Raft", "--listen");
     public static final PortPurpose HTTP = new PortPurpose("HTTP", "--http");
     public static final PortPurpose HTTPS = new PortPurpose("HTTPS", "--https");
 
-    /// For a command that has another option for this port.
+    /// Returns the same purpose for a command that sets this port with a different option.
     public PortPurpose setBy(String otherOption) {
         return new PortPurpose(name, otherOption);
     }

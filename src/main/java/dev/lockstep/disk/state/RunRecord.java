@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 
 /// A record of the node's last run, from which the next start learns whether recent writes may have been lost.
 ///
-/// @param boot         of the machine, see [Machine#bootId]
-/// @param folder       place of the folder
-/// @param state        place of the state directory
-/// @param isClean      whether the node was stopped in order, with all its writes durable
-/// @param isRecovering whether the node was still checking for damage of an earlier loss
-/// @param syncedIndex  log index of the last sync point, 0 before the first
-/// @param syncedMillis time of the last sync point, milliseconds since 1970
+/// @param boot the boot id of the machine, see [Machine#bootId]
+/// @param folder the mount that contained the folder
+/// @param state the mount that contained the state directory
+/// @param isClean whether the node was shut down cleanly, with all its writes durable
+/// @param isRecovering whether the node was still checking for damage from an earlier loss of writes
+/// @param syncedIndex the log index of the last sync point, or 0 if there has been none
+/// @param syncedMillis the time of the last sync point, in milliseconds since 1970
 public record RunRecord(
         String boot,
         MountId folder,
@@ -40,9 +40,9 @@ public record RunRecord(
             synced (\\d{1,18}) (\\d{1,18})
             """);
 
-    /// @param device of the file system
-    /// @param mount  result of [Machine#mount], such as `mnt:[4026531841]/27`. Where the kernel has unique ids,
-    ///     those of the mounts of `/` and of the directory follow, each after a plus sign
+    /// @param device the device number of the file system
+    /// @param mount the result of [Machine#mount], such as `mnt:[4026531841]/27`. If the kernel has unique mount
+    ///     ids, the ids of the mounts of `/` and of the directory are appended, each after a plus sign
     public record MountId(String device, String mount) {
         static MountId of(Machine machine, ToLongFunction<Path> uniqueMounts, Path directory) throws IOException {
             long top = uniqueMounts.applyAsLong(directory.toAbsolutePath().getRoot());
@@ -52,8 +52,9 @@ public record RunRecord(
                     machine.mount(directory) + (top == 0 || own == 0 ? "" : "+" + top + "+" + own));
         }
 
-        /// Mounts are comparable only within one mount namespace; another container has its own. The kernel reuses
-        /// mount numbers, so only a unique id shows that a disk was mounted again in the same place.
+        /// Whether both ids may describe the same mount. Mounts can only be compared within one mount namespace,
+        /// and each container has its own. The kernel reuses mount numbers, so only a unique id reveals that a
+        /// disk was mounted again at the same path.
         boolean isSame(MountId other) {
             boolean areUnique = mount.contains("+") && other.mount.contains("+");
             List<String> own = tableAndMount(areUnique);
@@ -70,10 +71,10 @@ public record RunRecord(
         }
     }
 
-    /// The record of a run that starts now.
+    /// Returns the record for a run that starts now.
     ///
-    /// @param before the previous run, empty for the first one
-    /// @param uniqueMounts the unique id of a directory's mount, 0 if there is none
+    /// @param before the previous run, or empty if this is the first run
+    /// @param uniqueMounts returns the unique id of a directory's mount, or 0 if the kernel has no unique ids
     public static RunRecord begun(
             Machine machine, ToLongFunction<Path> uniqueMounts, NodeHome home, Optional<RunRecord> before)
             throws IOException {
@@ -95,19 +96,20 @@ public record RunRecord(
                 now.syncedMillis);
     }
 
-    /// Whether writes of the previous run since its last sync point may be lost. The end of the process alone
-    /// loses nothing.
+    /// Whether the writes that the previous run made after its last sync point may be lost. A crash of only the
+    /// process loses nothing.
     private boolean isAfterLossOf(RunRecord before) {
         boolean isSameMachine = before.boot.equals(boot) && before.folder.isSame(folder) && before.state.isSame(state);
         return before.isRecovering || (!before.isClean && !isSameMachine);
     }
 
-    /// A sync point that was under way at an orderly end may come after it.
+    /// Returns the record after a sync point. `isClean` is preserved, because a sync point that was in progress
+    /// during a clean shutdown may finish after the shutdown was recorded.
     public RunRecord synced(long logIndex, long nowMillis) {
         return new RunRecord(boot, folder, state, isClean, false, logIndex, nowMillis);
     }
 
-    /// For a disk failure: writes since the last sync point may be lost.
+    /// Returns the record after a disk failure, which says that writes since the last sync point may be lost.
     public RunRecord doubted() {
         return new RunRecord(boot, folder, state, false, true, syncedIndex, syncedMillis);
     }
@@ -116,7 +118,7 @@ public record RunRecord(
         return new RunRecord(boot, folder, state, true, false, syncedIndex, syncedMillis);
     }
 
-    /// Durable on return.
+    /// Writes the record to the state directory, and makes it durable.
     public void write(DurableFiles files, Path directory) throws IOException {
         String text = "boot " + boot + "\nfolder " + folder.device + " " + folder.mount + "\nstate " + state.device
                 + " "
@@ -125,7 +127,8 @@ public record RunRecord(
         CheckedFile.write(files, directory, FILE, text);
     }
 
-    /// @return empty if no node has run here; a record that assumes losses if it is missing or damaged
+    /// @return empty if no node has run in this directory. If a node has run but its record is missing or
+    ///     damaged, returns a record that assumes that writes were lost
     public static Optional<RunRecord> read(Path directory) throws IOException {
         Optional<String> text;
         try {
@@ -136,8 +139,8 @@ public record RunRecord(
         return text.isEmpty() && StateDirectory.hasRun(directory) ? Optional.of(lost()) : text.map(RunRecord::parse);
     }
 
-    /// When a run last wrote to its log or its stores, in nanoseconds since 1970 by the clock of that time. Call this
-    /// before a new run opens them.
+    /// Returns the time at which a run last wrote to its log, catalog or folder index. The time is in nanoseconds
+    /// since 1970, according to the clock at the time of the write. Call this before a new run opens these files.
     ///
     /// @return 0 if no run has written anything
     public static long lastWriteNanos(Path directory) throws IOException {
@@ -154,12 +157,14 @@ public record RunRecord(
         return last;
     }
 
-    /// Sets the result of [#writtenNanos]: the next run then assumes the same time of the loss as this one.
+    /// Sets the file's modification time, which [#writtenNanos] returns. The next run then assumes the same time
+    /// for the loss of writes as this run did.
     public static void date(Path directory, long nanos) throws IOException {
         Files.setLastModifiedTime(directory.resolve(FILE), FileTime.from(nanos, TimeUnit.NANOSECONDS));
     }
 
-    /// When the record was last written, in nanoseconds since 1970 by the file system's clock.
+    /// Returns the time at which the record was last written, in nanoseconds since 1970 by the file system's
+    /// clock.
     ///
     /// @return empty if there is no record
     public static OptionalLong writtenNanos(Path directory) throws IOException {
@@ -169,7 +174,7 @@ public record RunRecord(
                 : OptionalLong.empty();
     }
 
-    /// Assumes that every write may be lost.
+    /// Returns a record that assumes that every write may be lost.
     private static RunRecord lost() {
         MountId nowhere = new MountId("", "");
         return new RunRecord("", nowhere, nowhere, false, true, 0, 0);

@@ -14,15 +14,18 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts how long this node has run, over all its starts. Ages by this count do not jump when somebody sets the
-/// wall clock, or when it is wrong at one start. While the node does not run, nothing ages. Thread-safe.
+/// Counts how long this node has been running, summed over all its runs. An age that is measured with this
+/// counter does not jump when the wall clock is set, or when the wall clock is wrong during one run. Nothing ages
+/// while the node is stopped. Thread-safe.
 public final class RunningTime implements AutoCloseable {
     private static final String FILE = "running";
     private static final Pattern SPAN = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (-?\\d{1,18})");
     private static final long SAVE_EVERY_MILLIS = Duration.ofHours(1).toMillis();
-    /// The wall clock was set if it has moved by more than this against the count.
+    /// If the wall clock deviates from the running time by more than this, the wall clock is assumed to have been
+    /// set.
     private static final long STEP_MILLIS = Duration.ofSeconds(10).toMillis();
-    /// Beyond this the oldest span is dropped, and files from that time count as younger.
+    /// The maximum number of spans. Beyond it the oldest span is dropped, and files from that time count as
+    /// younger than they are.
     private static final int SPANS_MAX = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(RunningTime.class);
@@ -32,17 +35,17 @@ public final class RunningTime implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final InstantSource wallClock;
     private final long startedNanos;
-    /// The count at the start.
+    /// The total running time when this run started.
     private final long beforeMillis;
-    /// In the order of the count. Never empty.
+    /// The spans in order of running time. The list is never empty.
     private final List<Span> spans;
     private long savedMillis;
 
-    /// A time in which nobody set the wall clock.
+    /// A period during which the wall clock was not set.
     ///
-    /// @param fromMillis  count at its begin
-    /// @param toMillis    count at its end
-    /// @param aheadMillis wall clock minus count
+    /// @param fromMillis the running time at the start of the period
+    /// @param toMillis the running time at the end of the period
+    /// @param aheadMillis the wall clock minus the running time
     private record Span(long fromMillis, long toMillis, long aheadMillis) {}
 
     private RunningTime(
@@ -59,7 +62,7 @@ public final class RunningTime implements AutoCloseable {
     }
 
     /// @param directory the state directory
-    /// @param nanoTime  monotonic
+    /// @param nanoTime a monotonic clock in nanoseconds
     public static RunningTime open(Path directory, DurableFiles files, LongSupplier nanoTime, InstantSource wallClock)
             throws IOException {
         List<Span> spans = new ArrayList<>();
@@ -79,16 +82,18 @@ public final class RunningTime implements AutoCloseable {
         return Duration.ofMillis(count());
     }
 
-    /// How long the node has run since the wall clock showed a time. If it showed it more than once, the last time
-    /// counts; if it never did, the next start after it.
+    /// Returns how long the node has run since the wall clock showed the given time. If the clock showed that
+    /// time more than once, the last occurrence counts. If the node was not running at that time, the first start
+    /// after it counts.
     ///
-    /// @param wallNanos since 1970, such as the ctime of a file
+    /// @param wallNanos a wall-clock time in nanoseconds since 1970, such as the ctime of a file
     public synchronized Duration since(long wallNanos) {
         long nowMillis = count();
         long wallMillis = TimeUnit.NANOSECONDS.toMillis(wallNanos);
         OptionalLong then = spans.stream()
                 .filter(span -> wallMillis - span.aheadMillis() >= span.fromMillis() - STEP_MILLIS
-                        // A killed run has lost the end of its span.
+                        // The span of a killed run may have lasted up to one save interval longer than was
+                        // recorded.
                         && wallMillis - span.aheadMillis() <= span.toMillis() + SAVE_EVERY_MILLIS)
                 .mapToLong(span -> wallMillis - span.aheadMillis())
                 .max();
@@ -130,7 +135,7 @@ public final class RunningTime implements AutoCloseable {
         try {
             CheckedFile.write(files, directory, FILE, text.toString());
         } catch (IOException failure) {
-            // Files only count as younger than they are.
+            // The failure is harmless: files will only count as younger than they are.
             log.atWarn().addKeyValue("cause", failure.toString()).log("the running time could not be saved");
         }
     }

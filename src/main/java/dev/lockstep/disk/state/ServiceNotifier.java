@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reports the state of this process to the service manager that started it, see sd_notify(3). A message that
-/// cannot be sent is dropped: the node can run without a service manager. One thread.
+/// cannot be sent is dropped, because the node can run without a service manager. Not thread-safe.
 public final class ServiceNotifier {
     private static final short UNIX = 1;
-    /// `SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK`: a service manager that does not read must not block the node.
+    /// `SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK`. The socket is non-blocking, so that a service manager that
+    /// stops reading cannot block the node.
     private static final int DATAGRAM = 2 | 0x80000 | 0x800;
     private static final int ADDRESS_BYTES_MAX = 108;
     private static final Logger log = LoggerFactory.getLogger(ServiceNotifier.class);
@@ -23,12 +24,13 @@ public final class ServiceNotifier {
     private final String socket;
     private boolean hasFailed;
 
-    /// @param socket a path, an abstract name after `@`, or empty to send nothing
+    /// @param socket a path, an abstract socket name that begins with `@`, or an empty string to send nothing
     ServiceNotifier(String socket) {
         this.socket = socket;
     }
 
-    /// Uses the socket that the service manager names in the environment. Without one, nothing is sent.
+    /// Returns a notifier for the socket in `NOTIFY_SOCKET`. If that variable is not set, the notifier sends
+    /// nothing.
     public static ServiceNotifier fromEnvironment() {
         String named = System.getenv("NOTIFY_SOCKET");
         return new ServiceNotifier(named == null ? "" : named);
@@ -38,7 +40,7 @@ public final class ServiceNotifier {
         return !socket.isEmpty();
     }
 
-    /// @param lines such as `READY=1`
+    /// @param lines the assignments to send in one message, such as `READY=1`
     public void send(String... lines) {
         if (isListening() && !trySend(String.join("\n", lines)) && !hasFailed) {
             hasFailed = true;

@@ -13,8 +13,8 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Asks the kernel for one TCP socket, which takes as long on a machine with many connections; see sock_diag(7)
-/// and `linux/inet_diag.h`. Stateless.
+/// Asks the kernel about one TCP socket, see sock_diag(7) and `linux/inet_diag.h`. The query does not become
+/// slower on a machine with many connections. Stateless.
 final class SocketQuery {
     private static final int NETLINK = 16;
     /// `SOCK_DGRAM | SOCK_CLOEXEC`.
@@ -22,7 +22,8 @@ final class SocketQuery {
     private static final int SOCK_DIAG = 4;
     private static final short BY_FAMILY = 20;
     private static final short REQUEST = 1;
-    /// `MSG_DONTWAIT`: the kernel has answered when the request is sent.
+    /// `MSG_DONTWAIT`. There is no need to wait, because the kernel has already answered when the send call
+    /// returns.
     private static final int AT_ONCE = 0x40;
 
     private static final byte IPV4 = 2;
@@ -40,17 +41,18 @@ final class SocketQuery {
 
     private SocketQuery() {}
 
-    /// The user whose process has an open connection.
+    /// Returns the user who owns the socket of an open connection.
     ///
-    /// @param local address of its end
-    /// @param peer  address of the other end
-    /// @return without a user if the connection is closed; empty if the kernel does not say
+    /// @param local the address of that user's end of the connection
+    /// @param peer the address of the other end
+    /// @return an empty `OptionalInt` if the connection is closed; an empty `Optional` if the kernel does not
+    ///     answer
     static Optional<OptionalInt> userAt(InetSocketAddress local, InetSocketAddress peer) {
         ByteBuffer answer = answer(request(local, peer));
         if (answer.remaining() < INODE + Integer.BYTES || answer.getShort(Integer.BYTES) != BY_FAMILY) {
             return Optional.empty();
         }
-        // The inode is 0 if no process has the socket any more.
+        // The inode is 0 if no process has the socket open any more.
         boolean isOpen = answer.get(STATE) == ESTABLISHED && answer.getInt(INODE) != 0;
         return Optional.of(isOpen ? OptionalInt.of(answer.getInt(USER)) : OptionalInt.empty());
     }
@@ -63,18 +65,18 @@ final class SocketQuery {
                 .putInt(0)
                 .putInt(0);
         request.put(local.getAddress() instanceof Inet4Address ? IPV4 : IPV6).put(TCP);
-        // No more attributes, and sockets in every state.
+        // Request no extended attributes, and accept sockets in any state.
         request.putShort((short) 0).putInt(-1);
         request.order(ByteOrder.BIG_ENDIAN).putShort((short) local.getPort()).putShort((short) peer.getPort());
         int at = request.position();
         request.put(local.getAddress().getAddress());
         request.position(at + ADDRESS_BYTES).put(peer.getAddress().getAddress());
-        // Any interface, and any socket with these addresses.
+        // Match any network interface, and any socket that has these addresses.
         request.position(at + 2 * ADDRESS_BYTES).putInt(0).putLong(-1);
         return request.array();
     }
 
-    /// @return without bytes if the kernel or the container refuses
+    /// @return the kernel's response, or an empty buffer if the kernel or the container refuses the query
     private static ByteBuffer answer(byte[] request) {
         try (Arena arena = Arena.ofConfined()) {
             long descriptor = NativeCalls.call(SystemCall.SOCKET, NETLINK, DATAGRAM, SOCK_DIAG);
@@ -83,7 +85,7 @@ final class SocketQuery {
             }
             MemorySegment sent = arena.allocateFrom(JAVA_BYTE, request);
             MemorySegment received = arena.allocate(ANSWER_BYTES_MAX);
-            // Without an address, the message is for the kernel.
+            // A netlink message without a destination address goes to the kernel.
             long size = NativeCalls.call(SystemCall.SENDTO, descriptor, sent.address(), sent.byteSize(), AT_ONCE);
             if (size == sent.byteSize()) {
                 size = NativeCalls.call(

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// The TCP sockets of this machine: one by a [SocketQuery], all from `/proc/net/tcp` and `tcp6`, see proc_net(5).
+/// Looks up the TCP sockets of this machine. A single socket is found with a [SocketQuery], and all sockets are
+/// read from `/proc/net/tcp` and `tcp6`, see proc_net(5).
 public record SocketTable(Machine machine) {
     private static final List<String> TABLES = List.of("net/tcp", "net/tcp6");
     private static final int ESTABLISHED = 1;
@@ -21,19 +22,21 @@ public record SocketTable(Machine machine) {
     private static final int HEX = 16;
     private static final int WORDS = 10;
 
-    /// @param inode 0 if no process has the socket open any more; then `user` is meaningless
+    /// @param inode the inode of the socket; 0 if no process has the socket open any more, and `user` is then
+    ///     meaningless
     private record Socket(InetSocketAddress local, InetSocketAddress peer, int state, int user, long inode) {}
 
-    /// The user whose process is at the other end of a local connection.
+    /// Returns the user whose process is at the other end of a local connection.
     ///
-    /// @param local address of this end
-    /// @param peer  address of the other end, on this machine
+    /// @param local the address of this end
+    /// @param peer the address of the other end, which is also on this machine
     /// @return empty if the connection is closed, or the table cannot be read
     public OptionalInt userAt(InetSocketAddress peer, InetSocketAddress local) {
         return SocketQuery.userAt(/* local= */ peer, /* peer= */ local).orElseGet(() -> listedAt(peer, local));
     }
 
-    /// Like [#userAt], for kernels and containers that refuse the query.
+    /// Like [#userAt], but reads the tables in `/proc`. This is the fallback if the kernel or container refuses
+    /// the query.
     OptionalInt listedAt(InetSocketAddress peer, InetSocketAddress local) {
         return sockets().stream()
                 .filter(socket -> socket.state() == ESTABLISHED && socket.inode() != 0)
@@ -50,7 +53,7 @@ public record SocketTable(Machine machine) {
                 .findFirst();
     }
 
-    /// Inodes of the sockets that listen on a port.
+    /// Returns the inodes of the sockets that listen on a port.
     List<Long> listening(int port) {
         return sockets().stream()
                 .filter(socket -> socket.state() == LISTENING && socket.local().getPort() == port)
@@ -64,7 +67,7 @@ public record SocketTable(Machine machine) {
             try (Stream<String> lines = Files.lines(machine.proc().resolve(table))) {
                 lines.skip(1).map(SocketTable::socket).forEach(sockets::add);
             } catch (IOException | UncheckedIOException | IllegalArgumentException unknown) {
-                // The callers treat a missing socket as unknown.
+                // An unreadable table is skipped, because the callers treat a missing socket as unknown.
             }
         }
         return sockets;

@@ -1,6 +1,7 @@
 package dev.lockstep.disk.state;
 
-/// The node must not start. The message is one line for the administrator, with the cause and the remedy.
+/// Thrown if the node must not start. The message is one line that tells the administrator the cause and the
+/// remedy.
 public class StartRefused extends Exception {
     private final boolean isForNow;
 
@@ -8,13 +9,14 @@ public class StartRefused extends Exception {
         this(line, false);
     }
 
-    /// @param isForNow whether a later start may succeed without anybody's help
+    /// @param isForNow whether the cause is temporary, so that a later start may succeed without intervention
     StartRefused(String line, boolean isForNow) {
         super(line);
         this.isForNow = isForNow;
     }
 
-    /// For temporary causes: a disk that is not mounted yet, or a port that is still in use.
+    /// Creates an exception for a temporary cause, such as a disk that is not mounted yet or a port that is still
+    /// in use.
     public static StartRefused forNow(String line) {
         return new StartRefused(line, true);
     }

@@ -11,7 +11,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// A node's private directory. It is locked together with the folder while the node runs. One thread.
+/// A node's private state directory. The directory and the folder are both locked while the node runs. Not
+/// thread-safe.
 public final class StateDirectory implements AutoCloseable {
     public static final String INCARNATION = "incarnation";
     private static final List<String> PARTS = List.of("raft", "catalog", "index", "keys", "barrier");
@@ -29,7 +30,7 @@ public final class StateDirectory implements AutoCloseable {
         this.folderLock = folderLock;
     }
 
-    /// Another node is using this directory.
+    /// Thrown if another node is using the state directory or the folder.
     public static final class InUse extends StartRefused {
         private final String fact;
 
@@ -38,16 +39,17 @@ public final class StateDirectory implements AutoCloseable {
             this.fact = fact;
         }
 
-        /// The directory and the process that uses it, without the remedy.
+        /// Returns the part of the message that names the directory and the process that uses it, without the
+        /// remedy.
         public String fact() {
             return fact;
         }
     }
 
-    /// Creates missing directories and locks the state directory and the folder.
+    /// Creates missing directories, and locks the state directory and the folder.
     ///
-    /// @throws StartRefused if another node uses one of the two, the folder is missing, or a newer build has
-    ///     written the state
+    /// @throws StartRefused if another node uses either directory, if the folder is missing, or if a newer
+    ///     release has written the state
     public static StateDirectory open(NodeHome home, Machine machine, DurableFiles files)
             throws IOException, StartRefused {
         StateFormat.require(home.state());
@@ -115,14 +117,15 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /// Whether a node runs with this state now.
+    /// Whether a node is currently running with this state directory.
     public static boolean isInUse(Path state) throws IOException {
         Optional<DirectoryLock> lock = DirectoryLock.tryLock(state);
         lock.ifPresent(DirectoryLock::close);
         return lock.isEmpty();
     }
 
-    /// Whether a node has run with this state. If not, it has never voted or placed anything.
+    /// Whether a node has ever run with this state directory. If not, the node has never voted or written to its
+    /// folder.
     public static boolean hasRun(Path state) {
         return Files.exists(state.resolve(INCARNATION));
     }
@@ -135,9 +138,11 @@ public final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /// @param hasPlaced whether this store has taken part before
-    /// @throws StartRefused if the number of its last start is missing, by which the cluster remembers its
-    ///     operations
+    /// Checks that a node that has run before still has the file with the number of its last start. The cluster
+    /// uses that number to recognize the node's proposals.
+    ///
+    /// @param hasPlaced whether this state directory has taken part in the cluster before
+    /// @throws StartRefused if the file is missing
     public void requireCounted(boolean hasPlaced) throws StartRefused {
         if (hasPlaced && !Files.exists(path.resolve(INCARNATION))) {
             throw new StartRefused("the file " + path.resolve(INCARNATION)
@@ -145,9 +150,9 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /// Returns the number of this start, which is higher than all before it. Durable on return. The cluster
-    /// remembers the store's operations by this number, so it must never repeat, even if the directory is restored
-    /// from a backup: hence it is at least the current time in seconds.
+    /// Returns the number of this start, which is higher than all earlier numbers, and records it durably. The
+    /// cluster identifies this node's proposals by the number, so it must never repeat, even if the directory is
+    /// restored from a backup. The number is therefore at least the current time in seconds.
     ///
     /// @throws DamagedFile if the last number cannot be read
     public long nextStart(InstantSource clock) throws IOException {
@@ -161,9 +166,10 @@ public final class StateDirectory implements AutoCloseable {
         return last + 1;
     }
 
-    /// Keeps out the builds that would misread owners by number. Only the first call writes.
+    /// Raises the format version, so that releases that would misread numeric owners refuse to start. Only the
+    /// first call writes to the disk.
     ///
-    /// @throws UncheckedIOException if that cannot be recorded
+    /// @throws UncheckedIOException if the version cannot be written
     public void useOwnerNumbers() {
         try {
             if (!hasOwnerNumbers) {
@@ -175,7 +181,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /// Records the API's address, where commands on this machine find it.
+    /// Writes the address of the API to a file, so that commands on this machine can find the node.
     public void announceApi(String address) throws IOException {
         files.write(path.resolve("api"), Bytes.utf8(address + "\n"));
     }

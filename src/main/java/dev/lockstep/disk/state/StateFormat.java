@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The version of all formats in a state directory. The file `format` has the number and the build that first
-/// wrote it. Builds before this file did not write it; their stores are recognised by their records. Raise
-/// [#NEWEST] with every change of format that older builds would misread.
+/// The format version of a state directory. The file `format` contains the version number and the release that
+/// first wrote that version. Early builds did not write this file, and their state is recognized by its records.
+/// Raise [#NEWEST] with every format change that older releases would misread.
 final class StateFormat {
     private static final String FILE = "format";
     static final int USUAL = 1;
-    /// Catalog and index may have the setgid and sticky bits of directories, and root's number.
+    /// The version in which the catalog and the folder index may contain root's numeric id, and the setgid and
+    /// sticky bits of directories.
     static final int OWNER_NUMBERS = 2;
 
     private static final int NEWEST = OWNER_NUMBERS;
@@ -22,7 +23,7 @@ final class StateFormat {
 
     /// Checks the version without writing anything.
     ///
-    /// @throws StartRefused if a newer build has written a format that this one would misread
+    /// @throws StartRefused if a newer release has written a format that this release would misread
     static void require(Path state) throws IOException, StartRefused {
         Matcher found = FORM.matcher(read(state));
         if (found.matches() && Integer.parseInt(found.group(1)) > NEWEST) {
@@ -41,7 +42,7 @@ final class StateFormat {
         }
     }
 
-    /// Never lowers the version. Durable on return.
+    /// Raises the stored version to at least `version`, and makes the change durable. Never lowers the version.
     static void raise(DurableFiles files, Path state, int version) throws IOException, StartRefused {
         Matcher found = FORM.matcher(read(state));
         if (!found.matches() || Integer.parseInt(found.group(1)) < version) {

@@ -1,5 +1,6 @@
-/// A node's private directory: its locks, its small checked files and the record of the last run; also facts about
-/// the operating system. In: a [dev.lockstep.disk.state.NodeHome]. Out: a locked directory.
+/// Manages a node's private state directory: its locks, its small checksummed files and the record of the last
+/// run. Takes a [dev.lockstep.disk.state.NodeHome] and returns the locked directory. The package also reads facts
+/// about the operating system, such as mounts, ports and sockets, and notifies the service manager.
 ///
 /// May use `linux`.
 @NullMarked

@@ -13,7 +13,7 @@ final class EscapedTest {
         "ff61, \\xffa",
         "0a, \\x0a",
         "5c, \\x5c",
-        // A control character outside of ASCII has two bytes.
+        // A control character outside ASCII takes two bytes in UTF-8, and both bytes are escaped.
         "c285, \\xc2\\x85",
         "85, \\x85",
         "f09f9982, 🙂"

@@ -2,7 +2,7 @@ package dev.lockstep.base.model;
 
 import java.nio.charset.StandardCharsets;
 
-/// The ways in which editors save the same text.
+/// The encodings and line endings with which different editors save the same text.
 public enum SavedForm {
     CLEAN,
     BYTE_ORDER_MARK,

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How finely the file system under the tests dates changes.
+/// Tests the measurement of the timestamp resolution, on the file system that holds the test directory.
 final class ClockTickTest {
     @TempDir
     private Path dir;

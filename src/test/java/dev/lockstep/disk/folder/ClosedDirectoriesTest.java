@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the owner of a directory without the permission to write may do there. Root could do all of it anyway, so its
-/// thread acts as another user.
+/// Tests changes inside directories that their owner has made read-only. Root ignores these permissions, so if
+/// root runs the test, the test thread acts as an ordinary user.
 @SuppressWarnings("restricted") // the system is called itself
 final class ClosedDirectoriesTest {
     @TempDir
@@ -89,7 +89,7 @@ final class ClosedDirectoriesTest {
         assertClosed("closed", "closed/moved", "closed/below");
     }
 
-    /// The first directory is open by the time when the second one turns out to be somebody else's.
+    /// The source directory has already been made writable when the target turns out to belong to another user.
     @Test
     void directoryOfSomebodyElseStaysClosedAndSoDoesTheOther() throws Exception {
         Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);

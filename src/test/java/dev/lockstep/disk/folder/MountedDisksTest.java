@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With real mounts, which only the superuser may make.
+/// These tests use real mounts, so they are skipped unless the user is allowed to mount file systems.
 class MountedDisksTest {
     private static final RelativePath MEDIA = RelativePath.of("media");
 
@@ -58,7 +58,7 @@ class MountedDisksTest {
         return Objects.requireNonNull(root.stat(RelativePath.of(path))).device();
     }
 
-    /// Other disks take the device numbers that it had.
+    /// While the disk is unmounted, another disk takes the kernel's device number that it had.
     @Test
     void diskKeepsItsNumber() throws Exception {
         Path image = home.resolve("image");
@@ -91,7 +91,7 @@ class MountedDisksTest {
         assertThat(device("media")).isNotIn(0L, first);
     }
 
-    /// No rename leads into it, though the kernel's device is the same.
+    /// A file cannot be renamed into a bind mount, even though the kernel reports the same device.
     @Test
     void boundDirectoryCountsAsADisk() throws Exception {
         Path bound = Files.createDirectory(home.resolve("folder/bound"));
@@ -115,7 +115,7 @@ class MountedDisksTest {
         assertThat(root.disks().points()).isEmpty();
     }
 
-    /// As with a FUSE file system that a user has mounted for himself, or whose program has ended.
+    /// This happens with a FUSE file system that a user has mounted privately, or whose daemon has exited.
     @Test
     void syncSkipsDisksThatTheNodeCannotEnter() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {

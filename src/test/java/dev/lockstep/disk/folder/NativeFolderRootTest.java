@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every fact holds on kernels with openat2 and without.
+/// Every test runs twice: with openat2, and with the fallback for kernels that do not have it.
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
 final class NativeFolderRootTest {
@@ -84,7 +84,7 @@ final class NativeFolderRootTest {
         assertThat(root.stat(path("l/x"))).isNull();
     }
 
-    /// A thread that stays must not find in a directory what it has moved elsewhere itself.
+    /// A thread that keeps directories open must not find a file at its old path after moving the file itself.
     @Test
     void ownRenamesShowDuringAStay() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
@@ -108,8 +108,8 @@ final class NativeFolderRootTest {
         assertThat(dir.resolve("b/below/f")).hasContent("of a");
     }
 
-    /// Whoever renames a directory takes along what is done in it at that moment, and nothing is done in what has its
-    /// name by then.
+    /// If another program renames a directory that a thread keeps open, the thread's operations follow that
+    /// directory. They must never act on the symlink that has taken the old name.
     @Test
     void aStayIsInTheDirectoryThatItFound() throws IOException {
         Files.createDirectories(dir.resolve("a"));
@@ -121,7 +121,8 @@ final class NativeFolderRootTest {
             try {
                 root.rename(path("a/f"), root, path("a/g"), RenameMode.NO_REPLACE);
             } catch (FolderException slow) {
-                // The directory was found too long ago, and a symlink is never followed.
+                // The cached descriptor has expired, so the path was resolved again, and the symlink was not
+                // followed.
                 assertThat(slow.errno()).isIn(Errno.LOOP, Errno.NOT_DIRECTORY);
             }
         }
@@ -172,8 +173,8 @@ final class NativeFolderRootTest {
         assertRefused(Errno.NOT_DIRECTORY, () -> root.list(created("plain")));
     }
 
-    /// Room is checked before a content is received, so tests of a full disk rarely get as far as a refused write.
-    /// This one ends beyond the largest offset, which the kernel refuses on every file system.
+    /// A node checks the free space before it receives a file, so tests with a full disk rarely reach a failing
+    /// write. This write ends beyond the largest possible offset, which the kernel refuses on every file system.
     @Test
     void writeThatTheKernelRefusesFails() throws IOException {
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {
@@ -235,7 +236,7 @@ final class NativeFolderRootTest {
         assertThat(blocks("copyOfEmpty")).isLessThan(apart / 512);
     }
 
-    /// Of 512 bytes each.
+    /// Returns the number of 512-byte blocks that are allocated to the file.
     private long blocks(String name) throws Exception {
         Process stat = new ProcessBuilder("stat", "-c", "%b", dir.resolve(name).toString()).start();
         return Long.parseLong(new String(stat.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());

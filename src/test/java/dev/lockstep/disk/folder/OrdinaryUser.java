@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// Lets a test work on files without the rights of root, also if root runs it.
+/// Lets a test access files without root privileges, even if root runs the test.
 public final class OrdinaryUser {
     private static final int NOBODY = 65534;
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
@@ -20,7 +20,7 @@ public final class OrdinaryUser {
 
     private OrdinaryUser() {}
 
-    /// Gives a tree to this user.
+    /// Makes the ordinary user the owner of a directory tree.
     public static void own(Path top) throws IOException {
         if (IS_ROOT) {
             try (Stream<Path> all = Files.walk(top)) {
@@ -31,7 +31,7 @@ public final class OrdinaryUser {
         }
     }
 
-    /// Runs the work on a thread that is this user for all files.
+    /// Runs the work on a new thread that accesses all files as the ordinary user.
     public static void run(Callable<?> work) throws ExecutionException, InterruptedException {
         FutureTask<?> task = new FutureTask<>(() -> {
             if (IS_ROOT) {
@@ -43,15 +43,16 @@ public final class OrdinaryUser {
         task.get();
     }
 
-    /// Makes the calling thread of root another user for files and for the sockets that it opens, with one group.
+    /// Makes the calling thread, which must run as root, act as another user with a single group. This applies to
+    /// file access and to the sockets that the thread opens.
     public static void become(int user, int group) {
-        // The C library's setgroups would change all threads.
+        // Use the raw system call, because the C library's setgroups would change all threads.
         call("syscall", SETGROUPS);
         call("setfsgid", group);
         call("setfsuid", user);
     }
 
-    /// Calls a function with an argument and two zeros.
+    /// Calls a function of the C library with the given argument, followed by two zeros.
     @SuppressWarnings("restricted") // Java has no calls for this
     private static void call(String name, long argument) {
         Linker linker = Linker.nativeLinker();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who writes, as /proc tells it.
+/// Tests how the processes that have a file open for writing are found in /proc.
 final class ProcWritersTest {
     @TempDir
     private Path dir;

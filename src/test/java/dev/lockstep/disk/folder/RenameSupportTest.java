@@ -16,7 +16,8 @@ class RenameSupportTest {
     @TempDir
     Path home;
 
-    /// A state directory whose file system refuses to rename existing files in some modes.
+    /// Runs the probe with a state directory whose file system refuses to rename existing files in the given
+    /// modes.
     private RenameSupport supportOf(Errno refusal, Set<RenameMode> refused) throws Exception {
         Path folder = Files.createDirectories(home.resolve("folder"));
         Path state = Files.createDirectories(home.resolve("state"));
@@ -42,7 +43,7 @@ class RenameSupportTest {
         }
     }
 
-    /// As between btrfs subvolumes: only a file that is there shows it.
+    /// Between btrfs subvolumes, a rename fails with a cross-device error only if the source file exists.
     @Test
     void otherPartOfTheSameMountIsFound() throws Exception {
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.values()))).isEqualTo(RenameSupport.OTHER_PART);

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Lines that ignore nothing, since people took their syntax for another one, are named with how to write them.
+/// Tests that a rule that matches nothing, because its author assumed a different syntax, is reported with a
+/// correction.
 class DoubtfulRulesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -158,7 +159,7 @@ class DoubtfulRulesTest {
                 .contains("matches nothing here: M\\xfcll/", "write M\u00fcll/", "save the file as UTF-8");
     }
 
-    /// Neither colours a terminal nor hides what is wrong.
+    /// The warning must not send escape sequences to the terminal, and must not hide the mistake in the rule.
     @Test
     void lineIsShownWithItsBackslashesAndWithoutControlCharacters() throws Exception {
         assertThat(doubts("./a\\ b\u001b1m\n"))

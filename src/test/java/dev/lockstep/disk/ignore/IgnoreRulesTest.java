@@ -76,7 +76,7 @@ class IgnoreRulesTest {
         assertThat(isIgnored(rule, path)).isEqualTo(isIgnored);
     }
 
-    /// The same rules and paths, judged by git itself where there is one.
+    /// Compares the decisions with those of `git check-ignore` for the same rules and paths, if git is installed.
     @Test
     void gitAgrees(@TempDir Path repository) throws Exception {
         assumeTrue(isGitHere(repository), "git is installed");
@@ -222,7 +222,7 @@ class IgnoreRulesTest {
         assertThat(many.isAny()).isTrue();
     }
 
-    /// Names made to be hard to match cost bounded processor time.
+    /// A name that is crafted to be expensive to match must take a bounded amount of processor time.
     @Test
     void hardestRuleAndNameTakeShortTime() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("a*a*a*b\n*a*a*b\n".repeat(10)));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A record is found by its file, disk name, entry and content after any sequence of writes.
+/// Tests that a record can be found by its inode, name, entry and content after any sequence of writes.
 final class FolderIndexTest {
     private static final int STEPS = 2_000;
     private static final int FEW = 6;
@@ -135,7 +135,7 @@ final class FolderIndexTest {
                 random.nextBoolean());
     }
 
-    /// The last two are names of one file.
+    /// Returns the inode of a test file. The two highest numbers are hard links to the same file.
     private static Inode inode(int number) {
         return new Inode(0, Math.min(number, FEW - 2), 0, number == FEW - 1 ? 3 : 0);
     }

@@ -39,7 +39,7 @@ public final class MemoryIndexStore implements IndexStore {
         return map.ceilingEntry(Bytes.wrap(key));
     }
 
-    /// One operation, like the removal of a range in RocksDB.
+    /// Counts as one operation, like the removal of a key range in RocksDB.
     @Override
     public synchronized void clear(byte[] prefix) {
         long before = operations;
@@ -72,7 +72,7 @@ public final class MemoryIndexStore implements IndexStore {
     @Override
     public void close() {}
 
-    /// Temporary collections that spill into memory.
+    /// Returns a scope for temporary collections that spill into an in-memory store.
     public static Workspace.Scope scope() {
         return new Workspace(new MemoryIndexStore()).scope();
     }

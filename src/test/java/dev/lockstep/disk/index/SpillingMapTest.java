@@ -33,7 +33,8 @@ final class SpillingMapTest {
             NavigableMap<Inode, Name> expected = new TreeMap<>();
             for (int step = 0; step < 3000; step++) {
                 Inode key = new Inode(random.nextInt(2), random.nextInt(-3, 3), random.nextInt(-2, 2), 0);
-                // Phases of growing and shrinking, so that the map becomes empty and spills again.
+                // The test alternates between growing and shrinking the map, so that the map becomes empty and
+                // spills again.
                 if (random.nextInt(100) < (step / 500 % 2 == 0 ? 70 : 2)) {
                     Name value = Name.of("v" + step);
                     assertThat(map.put(key, value)).isEqualTo(expected.put(key, value));

@@ -74,7 +74,7 @@ final class RunningTimeTest {
         assertAge(ahead, DAY);
     }
 
-    /// A machine without a battery for its clock starts in 1970 until a time server answers.
+    /// A machine whose clock has no battery starts in 1970, and keeps that time until a time server answers.
     @Test
     void filesFromATimeWithTheClockBehindAreNotOldOnceItIsSet() {
         Instant right = wallClock;

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServiceNotifierTest {
     private static final short UNIX = 1;
     private static final int DATAGRAM = 2;
-    /// The kernel keeps 10 messages for a socket, or as many as `net.unix.max_dgram_qlen` says: 512 with systemd.
+    /// More messages than the kernel queues for a socket. The limit `net.unix.max_dgram_qlen` is 10 by default,
+    /// and 512 with systemd.
     private static final int MORE_THAN_KEPT = 2000;
 
     @TempDir
@@ -56,7 +57,8 @@ class ServiceNotifierTest {
         }
     }
 
-    /// The socket of a service manager. The JDK has none for datagrams.
+    /// Simulates the socket of a service manager. It uses native calls, because the JDK has no Unix datagram
+    /// sockets.
     @SuppressWarnings("restricted")
     private static final class Manager implements AutoCloseable {
         private final int descriptor;

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One node at a time has a state directory and a folder; who has what another start wants is named.
+/// Tests that only one node at a time can use a state directory or a folder, and that a refused start names the
+/// process that holds it.
 final class StateDirectoryTest {
     private static final InstantSource AT_SECOND_100 = InstantSource.fixed(Instant.ofEpochSecond(100));
 
@@ -89,7 +90,8 @@ final class StateDirectoryTest {
         open(config("f", "other")).close();
     }
 
-    /// An unmounted or deleted folder is not made anew under a state that knows its files.
+    /// If the state directory has records of the folder's files, an unmounted or deleted folder must not be
+    /// created again.
     @Test
     void folderOfKnownStateIsNotMadeAgain() throws Exception {
         NodeConfig config = config("f", "s");
@@ -137,7 +139,7 @@ final class StateDirectoryTest {
         }
     }
 
-    /// Going back to an older build must harm nothing.
+    /// A downgrade to an older release must not damage anything.
     @Test
     void whatNewerBuildWroteIsRefusedAndLeftAsItIs() throws Exception {
         NodeConfig config = config("f", "s");

@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The mark in the name of a conflict copy: ` (conflict node1 1a2b3c4d)` before the extension, with a number at
-/// its end if there are several.
+/// Builds and parses the mark in the name of a conflict copy. The mark looks like ` (conflict node1 1a2b3c4d)`
+/// and is inserted before the extension. It ends with a counter if several copies would have the same name.
 public final class ConflictMark {
     private static final int FINGERPRINT_DIGITS = 8;
-    /// A longer suffix is not an extension.
+    /// The maximum length of a file name extension. A longer suffix is treated as part of the base name.
     private static final int EXTENSION_BYTES_MAX = 16;
 
     private static final String BEGINNING = " (conflict ";
@@ -22,21 +22,21 @@ public final class ConflictMark {
 
     private ConflictMark() {}
 
-    /// @param count 1 for a mark without a number
+    /// @param count the counter at the end of the mark; 1 omits the counter
     public static String of(NodeId node, Digest fingerprint, long count) {
         String digits = fingerprint.toString().substring(2, 2 + FINGERPRINT_DIGITS);
         return BEGINNING + node + " " + digits + (count == 1 ? "" : " " + count) + ")";
     }
 
-    /// The start of the names of all conflict copies of a file. Its last byte is a space.
+    /// Returns the prefix that the names of all conflict copies of a file share. The prefix ends with a space.
     public static Bytes beginning(Name name) {
         return Bytes.wrap((parts(name).stem() + BEGINNING).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// The parts of a name; one character for each byte.
+    /// The parts of a file name. Each character of the strings represents one byte of the name.
     ///
-    /// @param stem the name without mark and extension
-    /// @param extension with its dot, or empty
+    /// @param stem the name without the conflict mark and the extension
+    /// @param extension the extension including its dot, or empty
     public record Parts(String stem, String extension) {}
 
     public static Parts parts(Name name) {
@@ -47,8 +47,8 @@ public final class ConflictMark {
         return new Parts(MARK.matcher(stem).replaceFirst(""), extension);
     }
 
-    /// The name without its conflict mark; one character for each byte. If the name was shortened to make room
-    /// for the mark, it stays so.
+    /// Returns the name without its conflict mark, with one character for each byte. A name that was shortened so
+    /// that the mark would fit remains shortened.
     public static String wanted(Name name) {
         String whole = latin(name.bytes());
         if (!whole.contains(BEGINNING)) {
@@ -59,7 +59,7 @@ public final class ConflictMark {
         return wanted.isEmpty() ? whole : wanted;
     }
 
-    /// Latin-1 maps bytes to characters one to one.
+    /// Decodes the bytes as Latin-1, which maps each byte to exactly one character.
     private static String latin(Bytes name) {
         return new String(name.unsafeArray(), StandardCharsets.ISO_8859_1);
     }

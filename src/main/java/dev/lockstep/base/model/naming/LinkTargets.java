@@ -9,14 +9,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Resolves the text of a symlink to a path in the folder, by names alone.
+/// Resolves the target of a symlink to a path in the folder. The resolution is lexical and does not access the
+/// disk.
 ///
-/// @param folder its absolute path, for symlinks that name it
+/// @param folder the absolute path of the folder, which is needed to resolve absolute targets
 public record LinkTargets(Bytes folder) {
     private static final Bytes HERE = Bytes.utf8(".");
     private static final Bytes ABOVE = Bytes.utf8("..");
 
-    /// @return empty if the content is not a symlink, or leads out of the folder
+    /// @return the path that the symlink points to; empty if the content is not a symlink or points outside the
+    ///     folder
     public Optional<RelativePath> of(RelativePath link, Content content) {
         return content instanceof Content.Symlink(Bytes text) ? of(link, text) : Optional.empty();
     }

@@ -4,11 +4,11 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Name;
 import java.util.regex.Pattern;
 
-/// Lock files: programs create them when a document is opened, and remove them when it is closed. Two that were
-/// created at the same time are no conflict, because nobody needs their contents.
+/// Recognizes the lock files that applications create when they open a document and remove when they close it.
+/// Two lock files that were created at the same time are not a conflict, because nobody needs their contents.
 ///
-/// Not included are files that hold the only copy of a user's work, such as `#notes.txt#` of Emacs or
-/// `~WRD0001.tmp` of Word.
+/// Files that hold the only copy of a user's work do not count as lock files. Examples are `#notes.txt#` of Emacs
+/// and `~WRD0001.tmp` of Word.
 public final class LockFiles {
     private static final Pattern FILES = Pattern.compile(String.join(
             "|",
@@ -22,14 +22,16 @@ public final class LockFiles {
             "\\..+\\.kate-swp",
             // KiCad
             "~.+\\.kicad_[a-z]+\\.lck"));
-    /// Regular files with such names are edited files that CVS saved.
+    /// Names that are lock files only if they are symlinks. A regular file with such a name is a user's edit that
+    /// CVS saved.
     private static final Pattern SYMLINKS = Pattern.compile(
             // Emacs
             "\\.#.+");
 
     private LockFiles() {}
 
-    /// Includes the empty `*.lock` files of other programs. One with content may be a list of dependencies.
+    /// Like `isOne`, but also accepts any empty `*.lock` file. A `*.lock` file with content may be a list of
+    /// dependencies.
     public static boolean isLock(Name name, Content content) {
         return isOne(name, content)
                 || (content instanceof Content.File file

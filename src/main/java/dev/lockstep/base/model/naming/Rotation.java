@@ -3,18 +3,19 @@ package dev.lockstep.base.model.naming;
 import dev.lockstep.base.model.Name;
 import java.util.regex.Pattern;
 
-/// Recognizes the renames by which logs are rotated. Followers and shippers depend on them: the old file must keep its
-/// inode, and no other file may pass through the name of the log.
+/// Recognizes the renames that rotate log files. Programs that follow or ship logs depend on two properties of
+/// such a rename: the old file keeps its inode, and no other file temporarily takes the name of the log.
 public final class Rotation {
-    /// A count, or a part of a date or time.
+    /// Matches a counter, or a part of a date or time.
     private static final Pattern NUMBER = Pattern.compile("[._-][0-9][0-9T:]*");
 
     private static final Pattern LOG = Pattern.compile("(^|[._-])log($|[._-])");
 
     private Rotation() {}
 
-    /// True for `app.log.1`, `app.log-20260101` or `app-2026-01-01.log` after `app.log`, for `app.log.2` after
-    /// `app.log.1`, and for any suffix after the name of a log, except the tilde of an editor's backup.
+    /// Decides whether a rename is a log rotation. Examples are `app.log` to `app.log.1`, `app.log-20260101` or
+    /// `app-2026-01-01.log`, and `app.log.1` to `app.log.2`. Any suffix that is added to the name of a log also
+    /// counts, except for the tilde of an editor's backup.
     public static boolean is(Name from, Name to) {
         String before = from.toString();
         String after = to.toString();

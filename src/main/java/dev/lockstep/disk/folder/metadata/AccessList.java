@@ -9,14 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// A POSIX access control list (acl(5)): permissions from 0 to 7 by holder. Holders are `u:` (owner), `u:games` (a
-/// user), `g:` (owning group), `g:staff` (another group), `m:` (mask) and `o:` (others). On disk, users and groups
-/// are identified by id; in the cluster, by name.
+/// A POSIX access control list (ACL, see acl(5)), which maps each holder to permissions from 0 to 7. The holders
+/// are `u:` (the owner), `u:games` (a named user), `g:` (the owning group), `g:staff` (a named group), `m:` (the
+/// mask) and `o:` (others). Users and groups are identified by id on disk, and by name in the cluster.
 public final class AccessList {
     public static final AccessList NONE = new AccessList();
 
-    /// In a longer list, all named users and groups are replaced by one unnamed holder with their common
-    /// permissions.
+    /// The maximum number of entries in a list. In a longer list, all named users and groups are replaced by one
+    /// anonymous holder, which gets the permissions that they all have in common.
     static final int RULES_MAX = 64;
 
     private static final String NAMELESS = "u:-1";
@@ -26,7 +26,7 @@ public final class AccessList {
     private static final String OTHERS = "o:";
     private static final int ALL = 7;
 
-    /// In the kernel's order, see `linux/posix_acl_xattr.h`.
+    /// The kinds of holder, in the order that the kernel requires, see `linux/posix_acl_xattr.h`.
     private static final List<String> KINDS = List.of(OWNER, GROUP, MASK, OTHERS);
 
     private static final List<Integer> TAGS = List.of(1, 4, 16, 32);
@@ -34,7 +34,7 @@ public final class AccessList {
     private static final int HEADER_BYTES = 4;
     private static final int RULE_BYTES = 8;
 
-    /// Not modified after construction.
+    /// The permissions of each holder. The map is not modified once the list has been built.
     private final SortedMap<String, Integer> rules = new TreeMap<>(
             Comparator.comparingInt((String who) -> KINDS.indexOf(kind(who))).thenComparing(Comparator.naturalOrder()));
 
@@ -46,7 +46,7 @@ public final class AccessList {
         return who.length() > OWNER.length();
     }
 
-    /// The list that is equivalent to permission bits.
+    /// Returns the list that is equivalent to the given permission bits.
     public static AccessList of(int mode) {
         AccessList list = new AccessList();
         list.rules.put(OWNER, mode >> 6 & ALL);
@@ -81,7 +81,7 @@ public final class AccessList {
         return rights.isEmpty() ? "-" : rights;
     }
 
-    // --- the kernel's form ---
+    // --- binary format of the kernel ---
 
     public static AccessList decode(ByteBuffer attribute) {
         AccessList list = new AccessList();
@@ -99,7 +99,8 @@ public final class AccessList {
         return list;
     }
 
-    /// An empty list is encoded as the header alone, which removes the list.
+    /// Encodes the list for the kernel. An empty list is encoded as only the header, which makes the kernel
+    /// remove the list.
     public ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + rules.size() * RULE_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -127,21 +128,22 @@ public final class AccessList {
         return rules.getOrDefault(who, 0);
     }
 
-    /// Whether a user has all requested permissions, see acl(5), "Access check algorithm". All arguments are ids.
+    /// Checks whether a user has all the requested permissions, see "Access check algorithm" in acl(5). Users and
+    /// groups are given as numeric ids.
     ///
-    /// @param groups of the user
-    /// @param owner  of the entry
-    /// @param group  of the entry
+    /// @param groups the groups that the user belongs to
+    /// @param owner the owner of the file
+    /// @param group the group of the file
     public boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
         if (user == owner) {
             return has(rights(OWNER), wanted);
         }
         if (rules.containsKey(MASK) && rights(MASK) == 0) {
-            // Linux then decides by the permission bits alone (acl_permission_check in fs/namei.c).
+            // With an empty mask, Linux uses only the permission bits (acl_permission_check in fs/namei.c).
             return has(groups.contains(group) ? 0 : rights(OTHERS), wanted);
         }
         if (rules.containsKey(NAMELESS)) {
-            // The unnamed holder may be this user.
+            // The anonymous holder may include this user, so grant only the permissions that apply in every case.
             return has(masked(rights(NAMELESS)) & masked(rights(GROUP)) & rights(OTHERS), wanted);
         }
         if (rules.containsKey(OWNER + user)) {
@@ -162,19 +164,20 @@ public final class AccessList {
         return (rights & wanted) == wanted;
     }
 
-    /// Applies the mask, which limits everybody except the owner and the others.
+    /// Applies the mask, which limits all holders except the owner and `o:` (others).
     private int masked(int rights) {
         return rights & rules.getOrDefault(MASK, ALL);
     }
 
-    /// The permission bits of an entry with this list. If it names anybody, the group's bits are the mask.
+    /// Returns the permission bits of a file that has this list. If the list has named users or groups, the group
+    /// bits are the mask.
     public int mode() {
         int group = named().isEmpty() ? masked(rights(GROUP)) : rights(MASK);
         return rights(OWNER) << 6 | group << 3 | rights(OTHERS);
     }
 
-    /// Permission bits for file systems without lists. They never grant more than the list does: there, a named
-    /// user may belong to the owning group or to the others.
+    /// Returns the permission bits to use on a file system without ACLs. The bits never grant more than the list
+    /// does, even though a named user counts there as a member of the owning group or as one of the others.
     public int modeAlone() {
         int group = masked(rights(GROUP));
         int others = rights(OTHERS);
@@ -185,9 +188,9 @@ public final class AccessList {
         return rights(OWNER) << 6 | group << 3 | others;
     }
 
-    /// Combines this list with a mode that was replicated separately. If the mode differs from [#modeAlone], it
-    /// was set on a node without lists: its bits replace the permissions of the group and the others, and named
-    /// users and groups get at most those of the group.
+    /// Combines this list with a mode that was replicated separately. A mode that differs from [#modeAlone] was
+    /// set on a node without ACLs. In that case, its bits replace the permissions of the group and of others, and
+    /// named users and groups are limited to the permissions of the group.
     public AccessList under(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
@@ -203,10 +206,10 @@ public final class AccessList {
         return list;
     }
 
-    /// The access list of an entry that is created under this default list, see acl(5), "Object creation and
-    /// default ACLs".
+    /// Treats this list as a directory's default ACL, and returns the access ACL of a new entry in that
+    /// directory. See "Object creation and default ACLs" in acl(5).
     ///
-    /// @param mode that the program asks for
+    /// @param mode the mode that the creating program requests
     public AccessList inherited(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
@@ -217,10 +220,12 @@ public final class AccessList {
         return list;
     }
 
-    /// Replaces names by ids, or ids by names. Holders without a translation are dropped. If a group is dropped,
-    /// its members may count as others here, so others then get at most the permissions of the group.
+    /// Replaces names with ids, or ids with names. Holders that cannot be translated are dropped. The members of
+    /// a dropped group may count as others on this node, so others are then limited to the permissions of that
+    /// group.
     ///
-    /// @param translation for example from `u:games` to `u:5`; returns an empty text if there is none
+    /// @param translation maps a holder, for example `u:games` to `u:5`; returns an empty string if it cannot
+    ///     translate the holder
     public AccessList translated(UnaryOperator<String> translation) {
         AccessList list = new AccessList();
         rules.forEach((who, rights) -> {
@@ -234,9 +239,9 @@ public final class AccessList {
         return list;
     }
 
-    /// Adds the agreed entries that this node could not set.
+    /// Returns this list plus the entries of the replicated list `agreed` that this node was unable to set.
     ///
-    /// @param left the entries that this node has set, by name
+    /// @param left the entries that this node did set, with names instead of ids
     AccessList completed(AccessList agreed, AccessList left) {
         if (isEmpty()) {
             return left.isEmpty() ? agreed : NONE;

@@ -7,13 +7,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The access control lists of a file or directory. In text form the entries are separated by commas, and those of
-/// the default list begin with `d:`, for example `u::rw,u:games:r,g::-,m::r,o::-`. The lists are replicated in the
-/// group's field, after its name and a comma; builds without support for lists treat the whole as the name of a
-/// group.
+/// The access control lists (ACLs) of a file or directory. In text form, the entries are separated by commas, as
+/// in `u::rw,u:games:r,g::-,m::r,o::-`. Entries of the default ACL begin with `d:`.
 ///
-/// @param access   empty if the permission bits are sufficient
-/// @param defaults for new entries in a directory; empty if there are none
+/// The lists are replicated in the group field, after the group's name and a comma. Releases without support for
+/// ACLs treat the whole field as the name of a group.
+///
+/// @param access the access ACL; empty if the permission bits are sufficient
+/// @param defaults the default ACL for new entries in a directory; empty if there is none
 public record AccessLists(AccessList access, AccessList defaults) {
     public static final AccessLists NONE = new AccessLists(AccessList.NONE, AccessList.NONE);
 
@@ -56,25 +57,25 @@ public record AccessLists(AccessList access, AccessList defaults) {
         return Stream.concat(access.named().stream(), defaults.named().stream()).toList();
     }
 
-    /// See [AccessList#translated].
+    /// Replaces names with ids, or ids with names, in both lists. See [AccessList#translated].
     public AccessLists translated(UnaryOperator<String> translation) {
         return new AccessLists(access.translated(translation), defaults.translated(translation));
     }
 
-    /// See [AccessList#completed].
+    /// Adds to both lists the replicated entries that this node was unable to set. See [AccessList#completed].
     public AccessLists completed(AccessLists agreed, AccessLists left) {
         return new AccessLists(
                 access.completed(agreed.access, left.access), defaults.completed(agreed.defaults, left.defaults));
     }
 
-    /// Drops an access list that names nobody, because the permission bits are equivalent.
+    /// Drops the access ACL if it has no named users or groups, because the permission bits are then equivalent.
     public AccessLists besideMode() {
         return access.named().isEmpty() ? new AccessLists(AccessList.NONE, defaults) : this;
     }
 
-    // --- replicated after the name of a group ---
+    // --- encoding in the replicated group field ---
 
-    /// The name of the group without the lists.
+    /// Extracts the name of the group from a replicated group field, without the lists that may follow it.
     public static String groupIn(String replicated) {
         int comma = replicated.indexOf(',');
         boolean isFollowed = comma >= 0
@@ -84,13 +85,14 @@ public record AccessLists(AccessList access, AccessList defaults) {
         return isFollowed ? replicated.substring(0, comma) : replicated;
     }
 
-    /// The lists after the name of the group.
+    /// Extracts the lists that follow the name of the group in a replicated group field.
     public static AccessLists in(String replicated) {
         int end = groupIn(replicated).length();
         return end == replicated.length() ? NONE : parse(replicated.substring(end + 1));
     }
 
-    /// @return the name alone if there are no lists, they are too long, or a name in them contains a comma
+    /// Returns the replicated group field: the name of the group, followed by these lists. Returns only the name
+    /// if the lists are empty or too long, or if a user or group name contains a comma.
     public String behind(String group) {
         String replicated = isEmpty() ? group : group + "," + this;
         return Attributes.isName(replicated) && in(replicated).equals(this) ? replicated : group;

@@ -6,14 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /// An entry of a directory listing.
 ///
-/// @param rawName the stored name; a few foreign file systems have longer names than [Name] allows
-/// @param kind    a hint from the directory; null if the file system does not provide it
+/// @param rawName the name as it is stored; a few non-Linux file systems allow longer names than [Name] does
+/// @param kind the file type according to the listing, which is only a hint; null if the file system does not
+///     report it
 public record DirectoryItem(Bytes rawName, @Nullable Kind kind) {
     public boolean isNameable() {
         return Name.isValid(rawName);
     }
 
-    /// @throws IllegalArgumentException unless [#isNameable()]
+    /// @throws IllegalArgumentException if the raw name is not a valid name, see [#isNameable()]
     public Name name() {
         return new Name(rawName);
     }

@@ -1,16 +1,18 @@
 package dev.lockstep.disk.folder.metadata;
 
-/// Free space of a file system.
+/// The size and the free space of a file system.
 ///
-/// @param totalBytes     total size
-/// @param availableBytes available to ordinary users
-/// @param freeInodes     number of further entries that fit; 0 also if the file system has no limit
-/// @param totalInodes    maximum number of entries; 0 if there is no limit
+/// @param totalBytes the total size
+/// @param availableBytes the free space that is available to unprivileged users
+/// @param freeInodes the number of files that can still be created; 0 if the file system is full or has no limit
+/// @param totalInodes the maximum number of files; 0 if there is no limit
 public record FreeSpace(long totalBytes, long availableBytes, long freeInodes, long totalInodes) {
-    /// Small enough for sums of several.
+    /// The size that represents "unlimited". It is small enough that the sum of several such sizes does not
+    /// overflow.
     private static final long UNLIMITED_BYTES = 1L << 60;
 
-    /// A file system without a limit, such as ramfs, reports 0 for both sizes. It is not full.
+    /// A file system without a size limit, such as ramfs, reports 0 for both sizes. It is treated as unlimited,
+    /// not as full.
     public FreeSpace {
         if (totalBytes == 0) {
             totalBytes = UNLIMITED_BYTES;

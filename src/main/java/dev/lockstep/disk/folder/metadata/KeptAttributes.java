@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The extended attributes that a file keeps when another node's revision takes its place: those of users, and the
-/// SELinux label. Capabilities are dropped, as the kernel does when a program writes to the file.
+/// The extended attributes that are preserved when a file is replaced by a revision from another node: the
+/// `user.*` attributes and the SELinux label. File capabilities are dropped, just as the kernel drops them when a
+/// program writes to the file.
 ///
-/// A new file gets the label of its directory. The kernel does the same for a program that creates a file there,
-/// but Lockstep creates it elsewhere, and a rename keeps the label.
+/// A new file gets the SELinux label of its directory, as it would from the kernel if a program created it there.
+/// Lockstep has to set the label itself, because it creates the file elsewhere and a rename keeps the old label.
 ///
-/// @param values by name
+/// @param values the value of each attribute, by attribute name
 public record KeptAttributes(Map<Bytes, Bytes> values) {
     public static final KeptAttributes NONE = new KeptAttributes(Map.of());
 
     private static final String OF_USERS = "user.";
     private static final Bytes LABEL = Bytes.utf8("security.selinux");
-    /// Maximum length of a name, including the final zero.
+    /// The maximum length of an attribute name, including the terminating zero byte.
     private static final int NAME_BYTES_MAX = 256;
 
-    /// A system call about the extended attributes of one entry.
+    /// A system call that lists, reads or writes the extended attributes of one entry.
     @FunctionalInterface
     public interface Call {
         /// @return the size of the result, or a negated errno
@@ -36,15 +37,15 @@ public record KeptAttributes(Map<Bytes, Bytes> values) {
         return values.isEmpty();
     }
 
-    /// @return [#NONE] also if they cannot be read
+    /// Reads the attributes to preserve. Returns [#NONE] if there are none, or if they cannot be read.
     public static KeptAttributes read(Scratch scratch, Call call) {
         long bytes = call.on(SystemCall.LLISTXATTR, scratch.io().address(), Scratch.IO_BYTES, 0);
         return bytes <= 0 ? NONE : read(scratch, call, SystemCall.LGETXATTR, kept(scratch.io(), bytes));
     }
 
-    /// The label that a new file gets.
+    /// Reads the SELinux label that a new file in a directory should get.
     ///
-    /// @param call about the directory
+    /// @param call a system call that acts on the directory
     public static KeptAttributes readLabel(Scratch scratch, Call call) {
         return read(scratch, call, SystemCall.GETXATTR, List.of(LABEL));
     }
@@ -74,7 +75,8 @@ public record KeptAttributes(Map<Bytes, Bytes> values) {
         return values.isEmpty() ? NONE : new KeptAttributes(values);
     }
 
-    /// Skips attributes that this process may not set: placing the file matters more.
+    /// Writes the attributes. Those that this process may not set are skipped, because writing the file is more
+    /// important.
     public void write(Scratch scratch, SystemCall set, Call call) {
         values.forEach((name, value) -> {
             MemorySegment bytes = scratch.io().asSlice(NAME_BYTES_MAX);

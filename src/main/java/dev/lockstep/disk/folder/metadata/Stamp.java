@@ -4,23 +4,23 @@ import dev.lockstep.base.model.Attributes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The file system's attributes of an entry; symlinks are not followed. Times are nanoseconds since 1970, negative
-/// before, and limited to the years 1677 to 2262.
+/// The stat data of a file, directory or symlink. Symlinks are not followed. Times are nanoseconds since 1970,
+/// are negative for earlier dates, and are limited to the years 1677 to 2262.
 ///
-/// @param kind       type of the entry
-/// @param device     number of the file system, 0 for that of the folder; a disk keeps its number when it is
-///     mounted again
-/// @param inode      number of the file on its file system; reused after the file was deleted
-/// @param birthNanos creation time of the inode; 0 if the file system does not store it
-/// @param sizeBytes  length of the content, or of a symlink's target
-/// @param mtimeNanos last change of the content; programs can set any value
-/// @param ctimeNanos last change of content or attributes; only the kernel sets it
-/// @param mode       permission bits with setuid, setgid and sticky: 0 to 07777
-/// @param links      number of hard links
-/// @param owner      id of the user
-/// @param group      id of the group
-/// @param lists      access control lists as text, such as `u::rw,u:5:r,g::-,m::r,o::-`; the permission bits of
-///     the group are then the mask. Empty if there are none, null if they were not read
+/// @param kind the type of the entry
+/// @param device the number of the file system, which is 0 for the folder's own file system; a disk keeps its
+///     number when it is mounted again
+/// @param inode the inode number, which the file system may reuse after the file is deleted
+/// @param birthNanos the creation time of the inode; 0 if the file system does not store it
+/// @param sizeBytes the length of the content, or of a symlink's target
+/// @param mtimeNanos the time of the last change to the content; programs can set it to any value
+/// @param ctimeNanos the time of the last change to the content or the attributes; only the kernel sets it
+/// @param mode the permission bits, including setuid, setgid and sticky: 0 to 07777
+/// @param links the number of hard links
+/// @param owner the user id
+/// @param group the group id
+/// @param lists the access control lists as text, such as `u::rw,u:5:r,g::-,m::r,o::-`; empty if there are none,
+///     and null if they were not read. With an access control list, the group bits of `mode` are its mask
 public record Stamp(
         Kind kind,
         long device,
@@ -35,12 +35,12 @@ public record Stamp(
         int group,
         @Nullable String lists) {
 
-    /// Whether both stamps are of the same file. A reused inode number is recognised by its creation time.
+    /// Whether both stamps describe the same file. A reused inode number is recognized by its creation time.
     public boolean isSameInode(Stamp other) {
         return device == other.device && inode == other.inode && birthNanos == other.birthNanos;
     }
 
-    /// Without access control lists, which were not read.
+    /// Creates a stamp whose access control lists have not been read.
     public Stamp(
             Kind kind,
             long device,
@@ -66,12 +66,13 @@ public record Stamp(
                 && isAllowedAs(other);
     }
 
-    /// Whether the same file has more bytes now.
+    /// Whether this stamp describes the same file as `before`, and the file has grown.
     public boolean isLongerThan(Stamp before) {
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
 
-    /// Whether owner, group and mode are the same, and the access control lists if both stamps have them.
+    /// Whether both stamps have the same owner, group and mode. The access control lists are also compared if
+    /// they were read for both stamps.
     public boolean isAllowedAs(Stamp other) {
         return owner == other.owner
                 && group == other.group
@@ -79,7 +80,7 @@ public record Stamp(
                 && (lists == null || other.lists == null || lists.equals(other.lists));
     }
 
-    /// The replicated attributes without the owner, for which see [Owners#attributesOf].
+    /// Returns the replicated attributes without the owner and the group. [Owners#attributesOf] includes those.
     public Attributes attributes() {
         int permissions = kind == Kind.SYMLINK ? Attributes.MODE_MASK : mode & Attributes.MODE_MASK;
         return new Attributes(permissions, kind == Kind.DIRECTORY ? 0 : mtimeNanos);
@@ -94,23 +95,23 @@ public record Stamp(
         return with((mode & ~Attributes.DIRECTORY_BITS) | bits, owner, group, lists);
     }
 
-    /// This stamp with another owner and group.
+    /// Returns a copy with a different owner and group.
     public Stamp ownedBy(int newOwner, int newGroup) {
         return with(mode, newOwner, newGroup, lists);
     }
 
-    /// This stamp with other permission bits and access control lists.
+    /// Returns a copy with different permission bits and access control lists.
     public Stamp allowing(int permissions, @Nullable String newLists) {
         int kept = kind == Kind.DIRECTORY ? mode & ~Attributes.MODE_MASK : 0;
         return with(kept | permissions, owner, group, newLists);
     }
 
-    /// This stamp with the mode and access control lists of another one.
+    /// Returns a copy with the mode and the access control lists of `other`.
     public Stamp allowing(Stamp other) {
         return with(other.mode, owner, group, other.lists);
     }
 
-    /// This stamp with access control lists that were read later.
+    /// Returns a copy with the given access control lists, which were read separately.
     public Stamp having(@Nullable String readLists) {
         return with(mode, owner, group, readLists);
     }
@@ -131,7 +132,7 @@ public record Stamp(
                 newLists);
     }
 
-    /// Written by hand for speed, see [dev.lockstep.base.model].
+    /// Written by hand because the generated method is slow, see [dev.lockstep.base.model].
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Stamp that

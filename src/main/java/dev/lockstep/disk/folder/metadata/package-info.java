@@ -1,4 +1,5 @@
-/// The values that describe a file or a file system: kind, stat data, access control lists and free space.
+/// The value types that describe a file or a file system: file type, stat data, directory entries, access control
+/// lists, extended attributes and free space.
 ///
 /// May use `linux`.
 @NullMarked

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The folder index is damaged or cannot be read.
+/// Thrown if the folder index is damaged or cannot be read.
 public final class DamagedIndex extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,8 @@ public final class DamagedIndex extends IOException {
         super("folder index " + directory + ": " + cause.getMessage(), cause);
     }
 
-    /// Whether opening failed because of the files, and not because of a temporary failure of the disk.
+    /// Whether opening the database failed because its files are damaged, and not because of a temporary disk
+    /// failure.
     static boolean isDamage(RocksDBException failed) {
         Status status = failed.getStatus();
         if (status == null) {

@@ -28,17 +28,19 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// Stores the folder index in RocksDB. Writes go to the write-ahead log without fsync: they survive the end of the
-/// process, and after a power loss a comparison of the folder restores them. Calls on a closed database would
-/// crash the process, so closing waits for running calls, and later ones fail. Any thread.
+/// Stores the folder index in RocksDB. Writes go to the write-ahead log without fsync, so they survive a crash of
+/// the process. After a power loss, a scan of the folder rebuilds the lost records.
+///
+/// A call on a closed database would crash the process. Closing therefore waits for running calls, and later
+/// calls throw an exception. Thread-safe.
 public final class RocksIndexStore implements IndexStore {
     private static final long CACHE_BYTES = 8 << 20;
     private static final long WRITE_BUFFER_BYTES = 8 << 20;
     private static final int BLOOM_BITS = 10;
-    /// Number of records that are skipped one by one before the next key is searched.
+    /// The maximum number of records that an iterator steps over before it seeks to the next key instead.
     private static final int NEXT_MAX = 8;
 
-    /// More than any key has.
+    /// An upper bound on the length of a key.
     private static final int KEY_BYTES_MAX = 1024;
 
     private final Path directory;
@@ -98,7 +100,7 @@ public final class RocksIndexStore implements IndexStore {
         return new RocksIndexStore(directory, false);
     }
 
-    /// Like [#open], but accepts that the newest records are missing.
+    /// Like [#open], but tolerates the loss of the most recent records.
     public static RocksIndexStore openAfterPowerLoss(Path directory) throws IOException {
         return new RocksIndexStore(directory, true);
     }
@@ -115,8 +117,8 @@ public final class RocksIndexStore implements IndexStore {
         }
     }
 
-    /// The keys of files in one directory are mostly adjacent, and stepping to the next record is ten times as
-    /// fast as a search.
+    /// Reads the keys with one iterator. The keys of files in one directory are mostly adjacent, and stepping to
+    /// the next record is ten times as fast as a lookup.
     @Override
     public List<byte[]> getAll(List<byte[]> keys) {
         if (keys.isEmpty()) {
@@ -143,8 +145,10 @@ public final class RocksIndexStore implements IndexStore {
         return found;
     }
 
-    /// @param key not before the current record of `records`
-    /// @return whether there is a record
+    /// Advances the iterator to a key.
+    ///
+    /// @param key a key that is not before the current position of `records`
+    /// @return whether a record with this key exists
     private static boolean goTo(byte[] key, RocksIterator records) {
         for (int i = 0; i < NEXT_MAX && records.isValid(); i++) {
             int order = Arrays.compareUnsigned(records.key(), key);
@@ -157,8 +161,9 @@ public final class RocksIndexStore implements IndexStore {
         return records.isValid() && Arrays.equals(records.key(), key);
     }
 
-    /// The first key after all that begin with the prefix. An iterator without this bound steps over every removed
-    /// record up to the next one that exists, so that deleting many files takes quadratic time.
+    /// Returns the first key that is greater than all keys with the given prefix, as the upper bound for an
+    /// iterator. Without this bound, an iterator steps over every removed record until it finds a live record,
+    /// and deleting many files takes quadratic time.
     private static byte[] after(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {

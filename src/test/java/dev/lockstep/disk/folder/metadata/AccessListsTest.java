@@ -57,7 +57,7 @@ final class AccessListsTest {
         assertThat(AccessList.decode(list.encode())).hasToString("u::rw,u:-1:r,g::rw,m::rw,o::r");
     }
 
-    /// By user, group and mask, as the kernel checks them.
+    /// Without ACLs, the mode must not grant any user or group more than the list and its mask allowed.
     @Test
     void nobodyHasMoreWhereThereAreNoLists() {
         Map<String, Integer> modes = Map.of(

@@ -8,11 +8,11 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The algorithm of acl(5). The entry is of user 1 and group 10.
+/// Tests the access check algorithm of acl(5). The file belongs to user 1 and group 10.
 final class AccessRightsTest {
     @ParameterizedTest
     @CsvSource({
-        // The first rule that fits decides, also if a later one would give more.
+        // The first matching rule decides, even if a later rule would grant more.
         "u::-;g::rw;o::rw,                       1, 10,    4, false",
         "u::rw;g::-;o::rw,                       2, 10,    4, false",
         "u::rw;g::r;o::-,                        2, 10,    4, true",

@@ -12,7 +12,8 @@ import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
-/// A search does not pay for records that were removed elsewhere. Counted by RocksDB, for this thread.
+/// Tests that a scan does not step over removed records outside its prefix. RocksDB's per-thread performance
+/// counters measure the steps.
 final class RemovedRecordsTest {
     private static final int RECORDS = 2000;
 

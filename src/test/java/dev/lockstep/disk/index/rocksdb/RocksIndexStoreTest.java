@@ -19,7 +19,7 @@ final class RocksIndexStoreTest {
     @TempDir
     Path directory;
 
-    /// The native part of a closed database is freed: who still read there would end the process.
+    /// Closing the database frees its native memory, so a thread that continued to read would crash the process.
     @Test
     void whoeverReadsWhileItClosesIsToldSo() throws IOException, InterruptedException {
         for (int round = 0; round < 20; round++) {
