@@ -116,14 +116,14 @@ public enum FailPoint {
             case "sleep" -> new Action.Sleep(Integer.parseInt(argument));
             case "error" -> new Action.Fail();
             case "defect" -> new Action.Throw();
-            default -> throw new IllegalArgumentException("unknown action of a fail point: " + text);
+            default -> throw new IllegalArgumentException("unknown fail point action: " + text);
         };
     }
 
     /// Runs the action of this point. Use this method where the caller can handle an `IOException`.
     public void reach() throws IOException {
         if (act()) {
-            throw new IOException("fail point " + this);
+            throw new IOException("failure injected at fail point " + this);
         }
     }
 
@@ -158,7 +158,7 @@ public enum FailPoint {
                         yield false;
                     }
                     case Action.Fail() -> true;
-                    case Action.Throw() -> throw new IllegalStateException("fail point " + this);
+                    case Action.Throw() -> throw new IllegalStateException("failure injected at fail point " + this);
                 };
     }
 

@@ -19,7 +19,7 @@ public record Address(String host, int port) {
     ///     range
     public Address {
         if (!HOST.matcher(host).matches() || port < 0 || port > 65535) {
-            throw new IllegalArgumentException("not an address (host:port): " + host + ":" + port);
+            throw new IllegalArgumentException("not a valid address (expected host:port): " + host + ":" + port);
         }
     }
 
@@ -29,7 +29,7 @@ public record Address(String host, int port) {
     public static Address parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0 || !text.substring(colon + 1).matches("\\d{1,5}")) {
-            throw new IllegalArgumentException("not an address (host:port): " + text);
+            throw new IllegalArgumentException("not a valid address (expected host:port): " + text);
         }
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
@@ -61,7 +61,8 @@ public record Address(String host, int port) {
         } catch (IllegalArgumentException malformed) {
             whole = example.toString();
         }
-        throw new IllegalArgumentException("not an address (host:port): " + text + "; write it like " + whole);
+        throw new IllegalArgumentException(
+                "not a valid address (expected host:port): " + text + "; write it like " + whole);
     }
 
     @Override

@@ -18,10 +18,10 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
 
     public Attributes {
         if ((mode & ~(MODE_MASK | DIRECTORY_BITS)) != 0) {
-            throw new IllegalArgumentException("not permission bits: " + Integer.toOctalString(mode));
+            throw new IllegalArgumentException("invalid permission bits: " + Integer.toOctalString(mode));
         }
         if (!isName(owner) || !isName(group)) {
-            throw new IllegalArgumentException("not a name of a user or group");
+            throw new IllegalArgumentException("the name of the user or group is not valid");
         }
     }
 

@@ -86,7 +86,7 @@ public sealed interface Change {
         public Move {
             relocations = List.copyOf(relocations);
             if (relocations.isEmpty()) {
-                throw new IllegalArgumentException("a move without entries");
+                throw new IllegalArgumentException("a move must have at least one entry");
             }
         }
     }
@@ -121,7 +121,8 @@ public sealed interface Change {
             boolean isWithinBounds =
                     !changes.isEmpty() && changes.size() <= CHANGES_MAX && expected.size() <= CHANGES_MAX;
             if (!isWithinBounds || changed.stream().distinct().count() < changed.size()) {
-                throw new IllegalArgumentException("not a set of changes that can be made together");
+                throw new IllegalArgumentException(
+                        "a conditional change is empty, is too large, or changes the same entry twice");
             }
         }
 
@@ -142,7 +143,7 @@ public sealed interface Change {
                 case Move move ->
                     move.relocations().stream().map(Relocation::entry).toList();
                 case Release _, SetAttributes _, Conditional _, Finish _, Undone _ ->
-                    throw new IllegalArgumentException("cannot be made on a condition");
+                    throw new IllegalArgumentException("this kind of change cannot be part of a conditional change");
             };
         }
     }

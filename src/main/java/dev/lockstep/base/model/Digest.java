@@ -16,7 +16,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
     /// @throws IllegalArgumentException if the algorithm or the length is unknown
     public Digest {
         if (bytes.size() != SHA_256_BYTES + 1 || bytes.at(0) != SHA_256) {
-            throw new IllegalArgumentException("unknown digest: " + bytes);
+            throw new IllegalArgumentException("the digest has an unknown algorithm or length: " + bytes);
         }
     }
 
@@ -42,7 +42,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         try {
             return (MessageDigest) digester.clone();
         } catch (CloneNotSupportedException ofThisProvider) {
-            throw new IllegalStateException("the SHA-256 of the JDK can be cloned", ofThisProvider);
+            throw new IllegalStateException("this JDK cannot clone a SHA-256 digester", ofThisProvider);
         }
     }
 
@@ -50,7 +50,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java platform has SHA-256", missing);
+            throw new IllegalStateException("this JDK does not provide SHA-256", missing);
         }
     }
 

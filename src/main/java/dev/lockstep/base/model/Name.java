@@ -13,7 +13,7 @@ public record Name(Bytes bytes) implements Comparable<Name> {
     /// @throws IllegalArgumentException if the name is not valid on Linux, or is `.` or `..`
     public Name {
         if (!isValid(bytes)) {
-            throw new IllegalArgumentException("not a file name: " + Escaped.of(bytes));
+            throw new IllegalArgumentException("not a valid file name: " + Escaped.of(bytes));
         }
     }
 

@@ -12,7 +12,8 @@ public record NodeId(String value) implements Comparable<NodeId> {
     /// @throws IllegalArgumentException if the value is not a valid node name
     public NodeId {
         if (!FORM.matcher(value).matches()) {
-            throw new IllegalArgumentException("not a node id (1 to 63 of a-z 0-9 . _ -): " + value);
+            throw new IllegalArgumentException(
+                    "not a valid node id (expected 1 to 63 characters from a-z 0-9 . _ -): " + value);
         }
     }
 
@@ -23,7 +24,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
         String name = text.strip().toLowerCase(Locale.ROOT);
         if (!FORM.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "not a node id: " + text + "; write 1 to 63 of a-z 0-9 . _ -, such as server1");
+                    "not a valid node id: " + text + "; use 1 to 63 characters from a-z 0-9 . _ -, such as server1");
         }
         return new NodeId(name);
     }

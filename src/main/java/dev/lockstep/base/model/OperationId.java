@@ -8,7 +8,7 @@ package dev.lockstep.base.model;
 public record OperationId(NodeId node, long incarnation, long sequence) {
     public OperationId {
         if (incarnation < 1 || sequence < 1) {
-            throw new IllegalArgumentException("not an operation id: " + incarnation + "/" + sequence);
+            throw new IllegalArgumentException("invalid operation id: " + incarnation + "/" + sequence);
         }
     }
 }

@@ -49,7 +49,7 @@ public record Proposal(
         changes = List.copyOf(changes);
         contents = List.copyOf(contents);
         if (changes.isEmpty() || changes.size() > CHANGES_MAX) {
-            throw new IllegalArgumentException("a proposal of " + changes.size() + " changes");
+            throw new IllegalArgumentException("invalid number of changes in a proposal: " + changes.size());
         }
     }
 

@@ -137,7 +137,7 @@ public final class RelativePath implements Comparable<RelativePath> {
 
     private void requireBelowRoot() {
         if (isRoot()) {
-            throw new IllegalStateException("the root has neither parent nor name");
+            throw new IllegalStateException("the root path has no parent and no name");
         }
     }
 

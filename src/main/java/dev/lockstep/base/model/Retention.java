@@ -24,7 +24,7 @@ public record Retention(Duration age, long bytesMax, long countMax, boolean isAs
 
     public Retention {
         if (age.isNegative() || bytesMax < 0 || countMax < 0) {
-            throw new IllegalArgumentException("a limit of the history is negative");
+            throw new IllegalArgumentException("a history limit must not be negative");
         }
     }
 }

@@ -12,7 +12,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
 
     public Revision {
         if (logIndex < 0 || position < 0) {
-            throw new IllegalArgumentException("not a revision: " + logIndex + "." + position);
+            throw new IllegalArgumentException("not a valid revision: " + logIndex + "." + position);
         }
     }
 
@@ -20,7 +20,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
     public static Revision parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {
-            throw new IllegalArgumentException("not a revision (index.position): " + text);
+            throw new IllegalArgumentException("not a valid revision (expected index.position): " + text);
         }
         return new Revision(Long.parseLong(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));
     }

@@ -13,7 +13,7 @@ public record StoreId(String value) implements Comparable<StoreId> {
     /// @throws IllegalArgumentException if the value is not 16 or 32 lower-case hexadecimal digits
     public StoreId {
         if (!FORM.matcher(value).matches()) {
-            throw new IllegalArgumentException("not a store id (16 or 32 hexadecimal digits): " + value);
+            throw new IllegalArgumentException("invalid store id (expected 16 or 32 hexadecimal digits): " + value);
         }
     }
 

@@ -28,7 +28,7 @@ public final class Futures {
             }
             throw new IOException(String.valueOf(cause.getMessage()), failed);
         } catch (TimeoutException late) {
-            throw new IOException("not done in " + timeout.toSeconds() + " s", late);
+            throw new IOException("timed out after " + timeout.toSeconds() + " s", late);
         }
     }
 

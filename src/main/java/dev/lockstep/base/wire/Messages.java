@@ -33,7 +33,7 @@ public final class Messages {
             out.writeTag(fieldNumber, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(valueBytes);
         } catch (IOException tooSmall) {
-            throw new IllegalStateException("the size was computed wrongly", tooSmall);
+            throw new IllegalStateException("the encoded message is larger than its computed size", tooSmall);
         }
         return Bytes.wrap(bytes);
     }
@@ -50,7 +50,7 @@ public final class Messages {
             in.checkLastTagWas(0);
             return message;
         } catch (InvalidProtocolBufferException malformed) {
-            throw new IllegalArgumentException("not a message: " + malformed.getMessage(), malformed);
+            throw new IllegalArgumentException("malformed protobuf message: " + malformed.getMessage(), malformed);
         }
     }
 

@@ -29,7 +29,7 @@ final class Descriptor {
         do {
             count = users.get();
             if (count == 0 || owners.getPlain() == 0) {
-                throw new IllegalStateException("closed: " + what);
+                throw new IllegalStateException("the file descriptor is already closed: " + what);
             }
         } while (!users.compareAndSet(count, count + 1));
         return number;

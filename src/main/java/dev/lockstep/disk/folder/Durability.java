@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// running until the disk has had free space for ten minutes, because a new process would have the same problem.
 /// Not thread-safe.
 public final class Durability {
-    private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long FREE_SPACE_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final Set<Errno> LOSSES =
             EnumSet.of(Errno.DEVICE_FAILED, Errno.NO_SPACE, Errno.READ_ONLY, Errno.OTHER);
 
@@ -62,21 +62,21 @@ public final class Durability {
                 doubt = failure;
                 fullNanos = clock.getAsLong();
                 inDoubt.run();
-                endUnless(failure.errno() == Errno.NO_SPACE, failure);
+                exitUnless(failure.errno() == Errno.NO_SPACE, failure);
             }
             throw failure;
         }
         if (doubt != null) {
-            endUnless(clock.getAsLong() - fullNanos < ROOM_NANOS, doubt);
+            exitUnless(clock.getAsLong() - fullNanos < FREE_SPACE_WAIT_NANOS, doubt);
             throw doubt;
         }
     }
 
-    private void endUnless(boolean isFull, FolderException failure) {
+    private void exitUnless(boolean isFull, FolderException failure) {
         if (!isFull) {
             mustEnd.accept(new IOException(
-                    "what was written in the last seconds may be lost: " + failure.getMessage()
-                            + "; the next start compares it with the other nodes",
+                    "data that was written in the last few seconds may be lost: " + failure.getMessage()
+                            + "; at its next start, the node will compare that data with the other nodes",
                     failure));
         }
     }
@@ -100,7 +100,7 @@ public final class Durability {
             } catch (FolderException unreadable) {
                 log.atDebug()
                         .addKeyValue("cause", unreadable.toString())
-                        .log("a directory's cached contents were not dropped");
+                        .log("could not drop the files of a directory from the page cache");
             }
         }
     }
@@ -109,7 +109,9 @@ public final class Durability {
         try (FileHandle file = root.openRead(path)) {
             file.forgetCached();
         } catch (FolderException unreadable) {
-            log.atDebug().addKeyValue("cause", unreadable.toString()).log("a file's cached contents were not dropped");
+            log.atDebug()
+                    .addKeyValue("cause", unreadable.toString())
+                    .log("could not drop a file from the page cache");
         }
     }
 }

@@ -198,7 +198,9 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#EXISTS]
     void mkdir(RelativePath path, int mode) throws FolderException;
 
-    /// @throws FolderException [Errno#NOT_EMPTY], [Errno#NOT_DIRECTORY], [Errno#BUSY] for a mount point
+    /// Removes an empty directory.
+    ///
+    /// @throws FolderException [Errno#NOT_EMPTY], [Errno#NOT_DIRECTORY], or [Errno#BUSY] for a mount point
     void rmdir(RelativePath path) throws FolderException;
 
     /// Removes an entry that is not a directory.

@@ -120,7 +120,7 @@ public final class MountedDisks {
         }
         away.put(path, change);
         tops.remove(path);
-        throw FolderException.of(Errno.OTHER_DEVICE, "look at", path);
+        throw FolderException.of(Errno.OTHER_DEVICE, "scan", path);
     }
 
     /// Whether both stamps describe the same directory, and only the numbering scheme of its disk has changed.
@@ -207,7 +207,7 @@ public final class MountedDisks {
         }
         Stamp made = root.stat(hidden);
         if (made == null || made.device() != device) {
-            throw FolderException.of(Errno.OTHER_DEVICE, "stage in", hidden);
+            throw FolderException.of(Errno.OTHER_DEVICE, "create temporary files in", hidden);
         }
         used.add(hidden);
         written.add(top);

@@ -149,7 +149,9 @@ final class NativeFileHandle implements FileHandle {
         Scratch scratch = scratches.take();
         try {
             NativeFolderRoot.require(
-                    NativeCalls.call(scratch, SystemCall.FADVISE64, number, 0, 0, DO_NOT_NEED), "reread", path);
+                    NativeCalls.call(scratch, SystemCall.FADVISE64, number, 0, 0, DO_NOT_NEED),
+                    "drop cached pages of",
+                    path);
         } finally {
             give(scratch);
         }
@@ -266,7 +268,7 @@ final class NativeFileHandle implements FileHandle {
         if (handle instanceof NativeFileHandle isNative) {
             return isNative;
         }
-        throw new IllegalArgumentException("a handle of another sort of folder: " + handle);
+        throw new IllegalArgumentException("the target is not a native file handle: " + handle);
     }
 
     private static long copyInKernel(Scratch scratch, int from, int to, long offset, long bytes) {
@@ -315,7 +317,7 @@ final class NativeFileHandle implements FileHandle {
     @Override
     public void setMode(int mode) throws FolderException {
         if ((mode & ~0777) != 0) {
-            throw new IllegalArgumentException("not permission bits: 0" + Integer.toOctalString(mode));
+            throw new IllegalArgumentException("invalid permission bits: 0" + Integer.toOctalString(mode));
         }
         act("set mode of", SystemCall.FCHMOD, mode);
     }
@@ -426,7 +428,7 @@ final class NativeFileHandle implements FileHandle {
 
     private boolean lease() throws FolderException {
         if (isWriting) {
-            throw new IllegalStateException("the handle itself writes: " + path);
+            throw new IllegalStateException("cannot take a lease on a handle that is open for writing: " + path);
         }
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
@@ -435,7 +437,7 @@ final class NativeFileHandle implements FileHandle {
             if (leased < 0 && Errno.of((int) -leased) == Errno.TRY_AGAIN) {
                 return false;
             }
-            NativeFolderRoot.require(leased, "lease", path);
+            NativeFolderRoot.require(leased, "manage the kernel lease on", path);
             return true;
         } finally {
             give(scratch);
@@ -468,7 +470,7 @@ final class NativeFileHandle implements FileHandle {
         Scratch scratch = scratches.take();
         try {
             long lease = NativeCalls.call(scratch, SystemCall.FCNTL, number, GET_LEASE, 0, 0);
-            return NativeFolderRoot.require(lease, "lease", path) != LEASE_READ;
+            return NativeFolderRoot.require(lease, "manage the kernel lease on", path) != LEASE_READ;
         } finally {
             give(scratch);
         }
@@ -476,7 +478,9 @@ final class NativeFileHandle implements FileHandle {
 
     private void control(Scratch scratch, int number, int command, int argument) throws FolderException {
         NativeFolderRoot.require(
-                NativeCalls.call(scratch, SystemCall.FCNTL, number, command, argument, 0), "lease", path);
+                NativeCalls.call(scratch, SystemCall.FCNTL, number, command, argument, 0),
+                "manage the kernel lease on",
+                path);
     }
 
     private void act(String operation, SystemCall call, long argument) throws FolderException {

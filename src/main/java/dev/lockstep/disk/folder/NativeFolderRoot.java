@@ -192,7 +192,10 @@ public final class NativeFolderRoot implements FolderRoot {
             require(place, "open", path);
             try {
                 MemorySegment statfs = scratch.struct();
-                require(NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()), "identify", path);
+                require(
+                        NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()),
+                        "identify file system of",
+                        path);
                 long type = statfs.get(ValueLayout.JAVA_LONG, 0);
                 return type == XFS || type == F2FS ? 0 : statfs.get(ValueLayout.JAVA_LONG, 56);
             } finally {
@@ -295,7 +298,7 @@ public final class NativeFolderRoot implements FolderRoot {
             MemorySegment statfs = scratch.struct();
             require(
                     NativeCalls.call(scratch, SystemCall.FSTATFS, descriptor.held(), statfs.address()),
-                    "measure space of",
+                    "read free space of",
                     RelativePath.ROOT);
             long blockBytes = statfs.get(ValueLayout.JAVA_LONG, 72);
             return new FreeSpace(
@@ -507,7 +510,7 @@ public final class NativeFolderRoot implements FolderRoot {
         if (root instanceof NativeFolderRoot isNative) {
             return isNative;
         }
-        throw new IllegalArgumentException("a root of another sort: " + root);
+        throw new IllegalArgumentException("the target is not a native folder root: " + root);
     }
 
     @Override
@@ -704,13 +707,13 @@ public final class NativeFolderRoot implements FolderRoot {
 
     private static void requireNamed(RelativePath path) {
         if (path.isRoot()) {
-            throw new IllegalStateException("the root of the folder has no name to act on");
+            throw new IllegalStateException("this operation cannot be applied to the root of the folder");
         }
     }
 
     static void requirePermissionBits(int mode) {
         if ((mode & ~PERMISSION_BITS) != 0) {
-            throw new IllegalArgumentException("not permission bits: 0" + Integer.toOctalString(mode));
+            throw new IllegalArgumentException("invalid permission bits: 0" + Integer.toOctalString(mode));
         }
     }
 
@@ -720,7 +723,8 @@ public final class NativeFolderRoot implements FolderRoot {
             hasZero |= target.at(i) == 0;
         }
         if (target.size() == 0 || target.size() >= Scratch.PATH_BYTES_MAX || hasZero) {
-            throw new IllegalArgumentException("not a symlink target: " + target.size() + " bytes");
+            throw new IllegalArgumentException(
+                    "the symlink target is empty, is too long or has a zero byte: " + target.size() + " bytes");
         }
     }
 }

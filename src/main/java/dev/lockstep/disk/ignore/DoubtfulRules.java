@@ -72,7 +72,7 @@ public final class DoubtfulRules {
     /// Returns warnings about suspicious rules. The folder is searched first, and a rule that does match a file
     /// is not reported.
     ///
-    /// @param patience the time limit of the search; if it expires, the warnings are phrased as questions
+    /// @param patience the time limit of the search; if it expires, the warnings say "may match nothing"
     /// @return one line of text for the user about each reported rule
     public static List<String> find(IgnoreRules rules, FolderRoot root, Duration patience) {
         List<Doubt> doubts = new ArrayList<>();
@@ -113,10 +113,10 @@ public final class DoubtfulRules {
     private static String text(Doubt doubt, boolean isCertain) {
         String written = IgnoreRules.shown(doubt.rule().bytes());
         String right = IgnoreRules.shown(Bytes.utf8(String.join(" and ", doubt.right())))
-                + (doubt.right().size() > 1 ? " on lines of their own" : "");
+                + (doubt.right().size() > 1 ? " on separate lines" : "");
         return (isCertain
                         ? "line " + doubt.rule().line() + " matches nothing here: " + written + "; write "
-                        : "does line " + doubt.rule().line() + " match anything: " + written + "? If not, write ")
+                        : "line " + doubt.rule().line() + " may match nothing: " + written + "; if so, write ")
                 + right + " (" + doubt.reason() + ")";
     }
 
@@ -130,9 +130,9 @@ public final class DoubtfulRules {
             return Optional.of(Doubt.of(rule, "save the file as UTF-8", List.of(western), true));
         }
         if (text.contains("\0")) {
-            // PowerShell's `>>` appends UTF-16 to any file.
+            // Zero bytes indicate UTF-16, which PowerShell's `>>` appends even to a UTF-8 file.
             List<String> narrow = List.of(text.replace("\0", "").strip());
-            return Optional.of(Doubt.of(rule, "it is UTF-16: save the whole file as UTF-8", narrow, true))
+            return Optional.of(Doubt.of(rule, "the line is in UTF-16: save the whole file as UTF-8", narrow, true))
                     .filter(_ -> !narrow.getFirst().isEmpty());
         }
         String sign = text.startsWith("!") ? "!" : "";
@@ -158,7 +158,7 @@ public final class DoubtfulRules {
                 .isPresent();
         return SavedText.invisibleCharacter(text)
                 .filter(_ -> !ordinary.isEmpty() && !ordinary.startsWith("#"))
-                .map(character -> Doubt.of(rule, "it has " + character, List.of(ordinary), isFirst));
+                .map(character -> Doubt.of(rule, "the pattern contains " + character, List.of(ordinary), isFirst));
     }
 
     private static Optional<Doubt> misread(Rule rule, String text, Path folder) {
@@ -169,24 +169,25 @@ public final class DoubtfulRules {
         if (!text.equals(text.strip())) {
             return text.strip().startsWith("#") || text.strip().endsWith("\\")
                     ? Optional.empty()
-                    : right(rule, "blanks around it count", text.strip(), folder);
+                    : right(rule, "surrounding white space is part of the pattern", text.strip(), folder);
         }
         if (comment.matches()) {
-            return right(rule, "a comment has a line of its own", comment.group("rule"), folder);
+            return right(rule, "a comment must be on a separate line", comment.group("rule"), folder);
         }
         if (quoted.matches()) {
-            return right(rule, "without quotes", quoted.group("rule"), folder);
+            return right(rule, "quotes are part of the pattern", quoted.group("rule"), folder);
         }
         if (text.startsWith(own)) {
-            return right(rule, "paths begin in the folder", text.substring(own.length() - 1), folder);
+            return right(
+                    rule, "a path starts with / at the top of the folder", text.substring(own.length() - 1), folder);
         }
         if (text.startsWith("./")) {
-            return right(rule, "paths begin in the folder", text.substring(1), folder);
+            return right(rule, "a path starts with / at the top of the folder", text.substring(1), folder);
         }
         if (EMPTY_STEP.matcher(text).find()) {
             return right(
                     rule,
-                    "it is compared letter by letter",
+                    "// and /./ are matched literally",
                     EMPTY_STEP.matcher(text).replaceAll("/"),
                     folder);
         }
@@ -194,14 +195,14 @@ public final class DoubtfulRules {
             List<String> each = Arrays.stream(braces.group("inside").split(",", -1))
                     .map(one -> braces.group("before") + one.strip() + braces.group("after"))
                     .toList();
-            return Optional.of(Doubt.of(rule, "braces are ordinary letters", each, true));
+            return Optional.of(Doubt.of(rule, "braces are not expanded", each, true));
         }
         if (REGULAR.matcher(text).matches()) {
             String glob = text.replaceFirst("^\\^", "/")
                     .replaceFirst("\\$$", "")
                     .replace(".*", "*")
                     .replace("\\.", ".");
-            return right(rule, "it looks like a regular expression", glob, folder);
+            return right(rule, "regular expressions are not supported", glob, folder);
         }
         return BACKSLASH.matcher(text).matches()
                 ? right(rule, "directories are separated by /", text.replace('\\', '/'), folder)
@@ -230,7 +231,7 @@ public final class DoubtfulRules {
         long anchored = parts.stream().filter(part -> part.startsWith("/")).count();
         return parts.size() < 2 || text.contains("\\")
                 ? Optional.empty()
-                : Optional.of(Doubt.of(rule, "a line is one rule", parts, clear > 1 || anchored > 1));
+                : Optional.of(Doubt.of(rule, "each line holds only one pattern", parts, clear > 1 || anchored > 1));
     }
 
     /// Detects accented letters that may be normalized differently on disk. Unicode can encode many letters in
@@ -243,7 +244,7 @@ public final class DoubtfulRules {
                 ? Optional.empty()
                 : Optional.of(new Doubt(
                         rule,
-                        "the name on disk has its accents in another form of Unicode",
+                        "the name on disk encodes its accents in a different Unicode normalization form",
                         List.of(ACCENTED.matcher(apart).replaceAll("*")),
                         Doubt.rules(rule, List.of(other)),
                         false));

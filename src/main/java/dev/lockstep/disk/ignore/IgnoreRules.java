@@ -160,11 +160,12 @@ public final class IgnoreRules implements IgnoredPaths {
             }
             Rule rule = new Rule(line, pattern);
             if (isTooHard(pattern)) {
-                problems.add("line " + line + " has too many asterisks and is no rule");
+                problems.add("line " + line + " is skipped because it has too many asterisks");
             } else if (rule.matcher().isEmpty()) {
-                problems.add("line " + line + " is no rule: " + shown(rule.bytes()));
+                problems.add("line " + line + " is not a valid rule: " + shown(rule.bytes()));
             } else if (rules.size() >= RULES_MAX) {
-                problems.add("line " + line + " and the following are left out: more than " + RULES_MAX + " rules");
+                problems.add("line " + line + " and all later lines are skipped: the limit is " + RULES_MAX
+                        + " rules");
                 break;
             } else {
                 rules.add(rule);
@@ -176,7 +177,8 @@ public final class IgnoreRules implements IgnoredPaths {
 
     /// Returns the result for a file that is too large: no rules, and one problem that explains why.
     public static IgnoreRules tooLarge() {
-        return new IgnoreRules(List.of(), List.of("holds more than " + BYTES_MAX + " bytes: none of its rules counts"));
+        return new IgnoreRules(
+                List.of(), List.of("the file is larger than " + BYTES_MAX + " bytes, so none of its rules apply"));
     }
 
     private static boolean isTooHard(String pattern) {

@@ -11,7 +11,6 @@ import java.util.function.Function;
 
 /// Converts the keys or values of a [SpillingMap] to bytes and back. Encoded keys, compared as unsigned bytes,
 /// must sort in the natural order of the keys.
-
 public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T> reader) {
     /// The maximum size of one encoded key or value.
     public static final int BYTES_MAX = 16 << 10;

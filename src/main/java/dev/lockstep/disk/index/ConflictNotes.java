@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Records the redundant conflict copies that this node is deleting, which are copies that preserve no data.
-/// Thread-safe.
+/// Records the outdated conflict copies that this node is deleting, so that the deletions can be repeated after a
+/// crash. Thread-safe.
 public final class ConflictNotes {
     private static final byte COPY = 'k';
 

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Iterates over a large sorted collection, and keeps only one page of it on the heap. The collection may change
 /// between two calls. Not thread-safe.
-
 public final class Cursor<T> {
     private static final int PAGE = 256;
 

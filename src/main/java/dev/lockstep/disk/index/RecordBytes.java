@@ -149,7 +149,7 @@ final class RecordBytes {
             }
             case DIRECTORY -> new Content.Directory();
             case SYMLINK -> new Content.Symlink(bytes(in));
-            case SPECIAL -> throw new IllegalStateException("folder index: a record of a special file");
+            case SPECIAL -> throw new IllegalStateException("the folder index has a record for a special file");
         };
     }
 

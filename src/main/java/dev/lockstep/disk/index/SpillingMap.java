@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// A sorted map with bounded heap usage. A small map is kept entirely on the heap. A large map spills to the
 /// [Workspace], and the heap then only buffers its writes. The spilled records are released only when the map
 /// becomes empty, so call [#clear] before discarding the map. Thread-safe.
-
 public final class SpillingMap<K extends Comparable<K>, V> {
     private final IndexStore store;
     private final Supplier<byte[]> ranges;
@@ -86,7 +85,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return before;
     }
 
-    /// Like [Map#merge].
+    /// Adds a value, or combines it with the existing value of the key, like [Map#merge].
     public synchronized void merge(K key, V value, BinaryOperator<V> combine) {
         V before = put(key, value);
         if (before != null) {

@@ -5,7 +5,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted set with bounded heap usage, which is backed by a [SpillingMap]. Thread-safe.
-
 public final class SpillingSet<K extends Comparable<K>> {
     private final SpillingMap<K, Boolean> map;
 

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Temporary space in the store of the folder index, for collections that may be as large as the number of files.
 /// The records are discarded when the node restarts. Thread-safe.
-
 public final class Workspace {
     private static final byte PREFIX = 'w';
     private static final Codec<Boolean> PRESENT = new Codec<>((_, _) -> {}, _ -> true);

@@ -60,7 +60,7 @@ public final class NativeCalls {
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {
-            throw new IllegalStateException("a downcall throws nothing checked", impossible);
+            throw new IllegalStateException("a native call threw an unexpected checked exception", impossible);
         }
     }
 
@@ -96,7 +96,7 @@ public final class NativeCalls {
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {
-            throw new IllegalStateException("a downcall throws nothing checked", impossible);
+            throw new IllegalStateException("a native call threw an unexpected checked exception", impossible);
         }
     }
 

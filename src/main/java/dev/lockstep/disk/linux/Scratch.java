@@ -82,7 +82,7 @@ public final class Scratch {
         return putText(path, name.bytes());
     }
 
-    /// @param text at most `PATH_BYTES_MAX - 1` bytes
+    /// @param text the string argument to write, which has at most `PATH_BYTES_MAX - 1` bytes
     public long put(Bytes text) {
         return putText(path, text);
     }

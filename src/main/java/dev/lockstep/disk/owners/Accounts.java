@@ -187,7 +187,7 @@ final class Accounts {
             } catch (RuntimeException | Error thrown) {
                 throw thrown;
             } catch (Throwable impossible) {
-                throw new IllegalStateException("a downcall throws nothing checked", impossible);
+                throw new IllegalStateException("a native call threw an unexpected checked exception", impossible);
             }
         }
     }

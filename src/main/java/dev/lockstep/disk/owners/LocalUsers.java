@@ -248,10 +248,10 @@ public final class LocalUsers {
     }
 
     /// @return the user's groups, or an empty set if there are more than `capacity`
-    private static Set<Integer> ask(String name, int own, int room) {
+    private static Set<Integer> ask(String name, int own, int capacity) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment ids = arena.allocate(ValueLayout.JAVA_INT, room);
-            MemorySegment count = arena.allocateFrom(ValueLayout.JAVA_INT, room);
+            MemorySegment ids = arena.allocate(ValueLayout.JAVA_INT, capacity);
+            MemorySegment count = arena.allocateFrom(ValueLayout.JAVA_INT, capacity);
             int found = (int)
                     GROUPS_OF.invokeExact(arena.allocateFrom(name).address(), own, ids.address(), count.address());
             return found < 0
@@ -263,7 +263,7 @@ public final class LocalUsers {
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {
-            throw new IllegalStateException("a downcall throws nothing checked", impossible);
+            throw new IllegalStateException("a native call threw an unexpected checked exception", impossible);
         }
     }
 }

@@ -142,7 +142,7 @@ public final class Owners {
         AccessLists lists = AccessLists.in(agreed.group());
         if (!isAsAgreed(agreed.owner(), users, left.owner())
                 || !isAsAgreed(group, groups, left.group())
-                || closedReader(agreed, left).isPresent()
+                || privateFileReader(agreed, left).isPresent()
                 || lists.named().stream().anyMatch(who -> id(who).isEmpty())) {
             return Optional.empty();
         }
@@ -354,7 +354,8 @@ public final class Owners {
         }
         compare("user ", agreed.owner(), users, left.owner());
         compare("group ", AccessLists.groupIn(agreed.group()), groups, left.group());
-        closedReader(agreed, left).ifPresent(who -> addOnce(who + " can read root's closed ", file + " here"));
+        privateFileReader(agreed, left)
+                .ifPresent(who -> addOnce(who + " can read root's private file ", file + " here"));
         if (isByNumber() && agreed.directoryBits() != left.directoryBits()) {
             boolean isMissing = (agreed.directoryBits() & ~left.directoryBits()) != 0;
             addOnce("a setgid or sticky bit is " + (isMissing ? "not set" : "set only") + " here on ", file.toString());
@@ -372,13 +373,14 @@ public final class Owners {
         if (!hasLists && !lists.translated(this::id).besideMode().isEmpty()) {
             unset.add("access control lists are not set here");
         } else if (hasLists && lists.isEmpty()) {
-            unset.add("the access control list of " + file + " stays here: too long, or set under an older release");
+            unset.add("the access control list of " + file
+                    + " is not replicated: it is too long, or was set under an older release");
         }
     }
 
     /// Returns the local user or group that can read a file which root has made private on another node. This can
     /// happen because such a file gets the owner and group of its directory on this node.
-    private Optional<String> closedReader(Attributes agreed, Stamp left) {
+    private Optional<String> privateFileReader(Attributes agreed, Stamp left) {
         if ((agreed.mode() & OTHERS_READ) != 0) {
             return Optional.empty();
         }

@@ -80,7 +80,8 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
 
     private static String unmounted(Path point, String wayOut) {
         return "no disk is mounted at " + point
-                + ": mount it, or an empty one if it is lost; to use the bare directory, " + wayOut;
+                + ": mount the disk, or an empty disk if the original is lost; to use the directory without a mount, "
+                + wayOut;
     }
 
     /// The mount points that the machine mounts at boot, see fstab(5).

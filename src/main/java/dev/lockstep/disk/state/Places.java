@@ -118,7 +118,7 @@ public record Places(Path fstab) {
     private void write(List<String> lines) throws IOException {
         String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
         if (!new DurableFiles().tryRewrite(fstab, Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)))) {
-            throw new IOException("cannot replace " + fstab + ": it is a mount point, or read-only");
+            throw new IOException("cannot update " + fstab + ": the file is a mount point or is read-only");
         }
     }
 }

@@ -35,15 +35,15 @@ public final class PortHolder {
     /// Builds the message that tells the administrator why an address could not be bound.
     private String inUse(PortPurpose purpose, Address address, IOException failure) {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
-            return address.host() + " is no address of this machine: name one that `ip address` shows"
+            return address.host() + " is not an address of this machine: use an address that `ip address` shows"
                     + (purpose.equals(PortPurpose.RAFT)
-                            ? ", or, if a router forwards it to this machine, name it by --advertise"
+                            ? "; if a router forwards the address to this machine, pass it to --advertise instead"
                             : "");
         }
         Set<String> sockets = sockets(address.port());
         String which = purpose.name() + " port " + address.port() + " (" + address + ")";
         if (sockets.isEmpty()) {
-            return "cannot listen on " + which + ": " + failure.getMessage() + "; choose another with "
+            return "cannot listen on " + which + ": " + failure.getMessage() + "; choose another port with "
                     + purpose.option();
         }
         String who = holder(sockets).map(this::program).orElse("a program of another user");

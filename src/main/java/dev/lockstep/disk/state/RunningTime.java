@@ -73,7 +73,9 @@ public final class RunningTime implements AutoCloseable {
                         Long.parseLong(span.group(1)), Long.parseLong(span.group(2)), Long.parseLong(span.group(3))));
             }
         } catch (DamagedFile damaged) {
-            log.atWarn().addKeyValue("cause", damaged.getMessage()).log("the count of the running time begins anew");
+            log.atWarn()
+                    .addKeyValue("cause", damaged.getMessage())
+                    .log("the saved running time of this node is damaged; counting restarts from zero");
         }
         return new RunningTime(directory, files, nanoTime, wallClock, spans);
     }
@@ -136,7 +138,7 @@ public final class RunningTime implements AutoCloseable {
             CheckedFile.write(files, directory, FILE, text.toString());
         } catch (IOException failure) {
             // The failure is harmless: files will only count as younger than they are.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the running time could not be saved");
+            log.atWarn().addKeyValue("cause", failure.toString()).log("could not save this node's running time");
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.OptionalInt;
 /// slower on a machine with many connections. Stateless.
 final class SocketQuery {
     private static final int NETLINK = 16;
-    /// `SOCK_DGRAM | SOCK_CLOEXEC`.
+    /// The socket type and flags: `SOCK_DGRAM | SOCK_CLOEXEC`.
     private static final int DATAGRAM = 2 | 0x80000;
     private static final int SOCK_DIAG = 4;
     private static final short BY_FAMILY = 20;

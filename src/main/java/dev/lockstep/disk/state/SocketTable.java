@@ -76,7 +76,7 @@ public record SocketTable(Machine machine) {
     private static Socket socket(String line) {
         String[] words = line.strip().split("\\s+");
         if (words.length < WORDS) {
-            throw new IllegalArgumentException("no socket: " + line);
+            throw new IllegalArgumentException("malformed line in the socket table: " + line);
         }
         return new Socket(
                 address(words[1]),
@@ -98,7 +98,7 @@ public record SocketTable(Machine machine) {
             InetAddress host = InetAddress.getByAddress(bytes.array());
             return new InetSocketAddress(host, Integer.parseInt(text, colon + 1, text.length(), HEX));
         } catch (UnknownHostException malformed) {
-            throw new IllegalArgumentException("no address: " + text, malformed);
+            throw new IllegalArgumentException("malformed address in the socket table: " + text, malformed);
         }
     }
 }

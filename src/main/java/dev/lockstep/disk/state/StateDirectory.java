@@ -55,17 +55,19 @@ public final class StateDirectory implements AutoCloseable {
         StateFormat.require(home.state());
         boolean isFolderThere = Files.exists(home.folder());
         if (!isFolderThere && hasRun(home.state())) {
-            throw StartRefused.forNow("the folder " + home.folder() + " is gone, but the state directory "
-                    + home.state() + " knows its files: mount it or bring it back; if it is lost, remove the state"
-                    + " directory and run on a living node: lockstep members replace " + home.node());
+            throw StartRefused.forNow("the folder " + home.folder() + " is missing, but the state directory "
+                    + home.state() + " has records of its files: mount or restore the folder; if the folder is lost,"
+                    + " remove the state directory and run this on a healthy server: lockstep members replace "
+                    + home.node());
         }
         make(home.folder());
         make(home.state());
-        DirectoryLock stateLock = lock(home.state(), machine, "state directory", ": a node can run once only");
+        DirectoryLock stateLock =
+                lock(home.state(), machine, "state directory", ": only one process can run this node at a time");
         try {
             Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
             DirectoryLock folderLock =
-                    lock(home.folder(), machine, "folder", ": give every node a folder of its own (--folder)");
+                    lock(home.folder(), machine, "folder", ": give each node its own folder with --folder");
             StateDirectory opened = new StateDirectory(home.state(), files, stateLock, folderLock);
             opened.prepare();
             StateFormat.raise(files, home.state(), StateFormat.USUAL);
@@ -80,7 +82,7 @@ public final class StateDirectory implements AutoCloseable {
         try {
             Files.createDirectories(directory);
         } catch (IOException failed) {
-            throw DurableFiles.named("make the directory", directory, failed);
+            throw DurableFiles.named("create the directory", directory, failed);
         }
     }
 
@@ -146,7 +148,8 @@ public final class StateDirectory implements AutoCloseable {
     public void requireCounted(boolean hasPlaced) throws StartRefused {
         if (hasPlaced && !Files.exists(path.resolve(INCARNATION))) {
             throw new StartRefused("the file " + path.resolve(INCARNATION)
-                    + " is missing: this store cannot go on; on a" + " living node: lockstep members replace NODE");
+                    + " is missing: this node's state is unusable; run this on a healthy server:"
+                    + " lockstep members replace NODE");
         }
     }
 

@@ -28,8 +28,8 @@ final class StateFormat {
         Matcher found = FORM.matcher(read(state));
         if (found.matches() && Integer.parseInt(found.group(1)) > NEWEST) {
             throw new StartRefused("the state directory " + state + " was written by the newer build " + found.group(2)
-                    + ", and this one, " + Build.TEXT + ", cannot read it: install " + found.group(2)
-                    + " again, or a newer one");
+                    + ", and the installed build " + Build.TEXT + " cannot read it: install " + found.group(2)
+                    + " again, or a later version");
         }
     }
 
@@ -38,7 +38,7 @@ final class StateFormat {
             return CheckedFile.read(state, FILE).orElse("");
         } catch (DamagedFile damaged) {
             throw new StartRefused("the file " + state.resolve(FILE)
-                    + " is damaged: delete it if no newer build than this one has run here");
+                    + " is damaged: delete the file, unless a newer version of Lockstep has used this state directory");
         }
     }
 

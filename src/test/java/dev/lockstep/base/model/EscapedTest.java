@@ -18,7 +18,7 @@ final class EscapedTest {
         "85, \\x85",
         "f09f9982, 🙂"
     })
-    void shownNameStandsForItsBytes(String bytes, String shown) {
+    void escapedNameParsesBackToTheOriginalBytes(String bytes, String shown) {
         Bytes name = Bytes.wrap(HexFormat.of().parseHex(bytes));
         assertThat(Escaped.of(name)).isEqualTo(shown);
         assertThat(Escaped.parse(shown)).isEqualTo(name);

@@ -34,7 +34,7 @@ final class PeriodicTest {
 
     @ParameterizedTest
     @MethodSource("defects")
-    void defectEndsTheLoopAndIsHandedOnWithItsName(Periodic.Task defect) throws Exception {
+    void unexpectedExceptionStopsTheLoopAndIsReportedWithTheThreadName(Periodic.Task defect) throws Exception {
         Periodic.Task thirdFails = () -> {
             running.complete(Thread.currentThread());
             if (rounds.incrementAndGet() == 3) {
@@ -50,7 +50,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void loopEndsWhenItsWorkIsDone() throws Exception {
+    void loopStopsWhenItsWorkIsDone() throws Exception {
         Periodic.Round twice = () -> {
             running.complete(Thread.currentThread());
             return rounds.incrementAndGet() < 2 ? Optional.of(Duration.ZERO) : Optional.empty();
@@ -62,7 +62,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void closingEndsARoundAndItsFailureIsNoDefect() throws Exception {
+    void exceptionCausedByClosingTheLoopIsNotReported() throws Exception {
         Periodic.Task waits = () -> {
             running.complete(Thread.currentThread());
             try {
@@ -80,7 +80,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void firstRoundComesAfterThePause() {
+    void firstRoundWaitsForTheInitialPause() {
         try (Periodic loop = Periodic.every("late", Duration.ofDays(1), rounds::incrementAndGet, failed::complete)) {
             loop.start();
         }

@@ -16,13 +16,13 @@ class PollingTest {
     private final AtomicInteger attempts = new AtomicInteger();
 
     @Test
-    void pollingEndsWithTheFirstFinalResult() throws Exception {
+    void pollingStopsAtTheFirstAcceptedResult() throws Exception {
         assertThat(ENDLESS.poll(attempts::incrementAndGet, number -> number >= 3))
                 .isEqualTo(3);
     }
 
     @Test
-    void oneAttemptIsMadeWithoutAnyTime() throws Exception {
+    void zeroTimeoutAllowsExactlyOneAttempt() throws Exception {
         assertThat(OVER.until(() -> true)).isTrue();
         assertThat(OVER.until(() -> attempts.incrementAndGet() > 1)).isFalse();
     }
@@ -34,13 +34,13 @@ class PollingTest {
     }
 
     @Test
-    void failureThatIsNotTransientEndsTheRetries() {
+    void permanentFailureIsNotRetried() {
         assertThatThrownBy(() -> ENDLESS.retry(this::failTwice, _ -> attempts.get() < 2))
                 .hasMessage("attempt 2");
     }
 
     @Test
-    void backoffGrowsWithTheWaitBetweenItsBounds() {
+    void backoffPauseGrowsWithElapsedTimeWithinItsBounds() {
         Polling polling = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
         assertThat(Stream.of(0, 800, 4000, 60_000).map(Duration::ofMillis).map(polling::pauseAfter))
                 .extracting(Duration::toMillis)

@@ -15,11 +15,11 @@ final class ClockTickTest {
     private Path dir;
 
     @Test
-    void changesFurtherApartThanTheTickAreDatedDifferently() throws IOException {
+    void changesMoreThanOneTickApartGetDifferentChangeTimes() throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(dir)) {
             long tickNanos = root.clockTickNanos(RelativePath.ROOT);
             assertThat(tickNanos).isBetween(0L, 2_000_000_000L);
-            assertThat(root.list(RelativePath.ROOT)).as("the probe is gone").isEmpty();
+            assertThat(root.list(RelativePath.ROOT)).as("the probe file is removed").isEmpty();
             try (FileHandle file = root.createExclusive(RelativePath.of("f"), 0600)) {
                 for (int round = 0; round < (tickNanos == 0 ? 1000 : 2); round++) {
                     long before = file.stamp().ctimeNanos();

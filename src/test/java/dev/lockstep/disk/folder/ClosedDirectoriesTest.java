@@ -55,7 +55,7 @@ final class ClosedDirectoriesTest {
         });
     }
 
-    private void assertClosed(String... directories) throws IOException {
+    private void assertReadOnly(String... directories) throws IOException {
         for (String directory : directories) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve(directory))))
                     .as(directory)
@@ -64,7 +64,7 @@ final class ClosedDirectoriesTest {
     }
 
     @Test
-    void namesComeAndGo() throws Exception {
+    void entriesCanBeCreatedAndRemovedInAReadOnlyDirectory() throws Exception {
         asUser(root -> {
             assertThatThrownBy(() -> Files.createFile(home.resolve("closed/by-hand")))
                     .isInstanceOf(IOException.class);
@@ -76,22 +76,22 @@ final class ClosedDirectoriesTest {
         });
         assertThat(home.resolve("closed/new")).hasContent("new");
         assertThat(home.resolve("closed").toFile().list()).containsExactlyInAnyOrder("new", "made", "link");
-        assertClosed("closed", "closed/made");
+        assertReadOnly("closed", "closed/made");
     }
 
     @Test
-    void directoryGetsAnotherParent() throws Exception {
+    void readOnlyDirectoryCanBeMovedAndKeepsItsMode() throws Exception {
         asUser(root -> root.rename(
                 RelativePath.of("other/moved"), root, RelativePath.of("closed/moved"), RenameMode.NO_REPLACE));
-        assertClosed("closed", "closed/moved", "other");
+        assertReadOnly("closed", "closed/moved", "other");
         asUser(root -> root.rename(
                 RelativePath.of("closed/moved"), root, RelativePath.of("closed/below"), RenameMode.EXCHANGE));
-        assertClosed("closed", "closed/moved", "closed/below");
+        assertReadOnly("closed", "closed/moved", "closed/below");
     }
 
     /// The source directory has already been made writable when the target turns out to belong to another user.
     @Test
-    void directoryOfSomebodyElseStaysClosedAndSoDoesTheOther() throws Exception {
+    void renameIntoAnotherUsersDirectoryFailsAndBothDirectoriesRemainReadOnly() throws Exception {
         Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);
         Files.setAttribute(home.resolve("other"), "unix:uid", 0);
         asUser(root -> assertThatThrownBy(() -> root.rename(
@@ -99,16 +99,16 @@ final class ClosedDirectoriesTest {
                 .isInstanceOfSatisfying(
                         FolderException.class,
                         refused -> assertThat(refused.errno()).isEqualTo(Errno.PERMISSION)));
-        assertClosed("closed", "other");
+        assertReadOnly("closed", "other");
     }
 
     @Test
-    void whatFailsLeavesThemClosed() throws Exception {
+    void failedRenameLeavesTheDirectoryReadOnly() throws Exception {
         asUser(root -> assertThatThrownBy(() ->
                         root.rename(RelativePath.of("new"), root, RelativePath.of("closed/old"), RenameMode.NO_REPLACE))
                 .isInstanceOfSatisfying(
                         FolderException.class,
                         refused -> assertThat(refused.errno()).isEqualTo(Errno.EXISTS)));
-        assertClosed("closed");
+        assertReadOnly("closed");
     }
 }

@@ -34,7 +34,7 @@ class MountedDisksTest {
         media = Files.createDirectories(home.resolve("folder/media"));
         root = NativeFolderRoot.open(home.resolve("folder"));
         Assumptions.assumeTrue(
-                isDone("mount", "-t", "tmpfs", "tmpfs", media.toString()), "nothing can be mounted here");
+                isDone("mount", "-t", "tmpfs", "tmpfs", media.toString()), "mounting is not permitted here");
         mounted.add(media);
     }
 
@@ -60,7 +60,7 @@ class MountedDisksTest {
 
     /// While the disk is unmounted, another disk takes the kernel's device number that it had.
     @Test
-    void diskKeepsItsNumber() throws Exception {
+    void diskKeepsItsNumberWhenItIsRemounted() throws Exception {
         Path image = home.resolve("image");
         run("truncate", "-s", "8M", image.toString());
         run("mkfs.ext4", "-q", "-F", image.toString());
@@ -83,7 +83,7 @@ class MountedDisksTest {
     }
 
     @Test
-    void eachDiskHasANumberOfItsOwn() throws Exception {
+    void differentDiskAtTheSameMountPointGetsADifferentNumber() throws Exception {
         long first = device("media");
         run("umount", media.toString());
         assertThat(device("media")).isZero();
@@ -93,7 +93,7 @@ class MountedDisksTest {
 
     /// A file cannot be renamed into a bind mount, even though the kernel reports the same device.
     @Test
-    void boundDirectoryCountsAsADisk() throws Exception {
+    void bindMountCountsAsASeparateDisk() throws Exception {
         Path bound = Files.createDirectory(home.resolve("folder/bound"));
         Files.writeString(Files.createDirectory(home.resolve("source")).resolve("file"), "content");
         run("mount", "--bind", home.resolve("source").toString(), bound.toString());
@@ -103,7 +103,7 @@ class MountedDisksTest {
     }
 
     @Test
-    void mountingIsNoticed() throws Exception {
+    void mountingAndUnmountingAreDetected() throws Exception {
         assertThat(root.disks().haveChanged()).isTrue();
         assertThat(root.disks().haveChanged()).isFalse();
         assertThat(root.disks().points()).containsExactly(MEDIA);
@@ -117,7 +117,7 @@ class MountedDisksTest {
 
     /// This happens with a FUSE file system that a user has mounted privately, or whose daemon has exited.
     @Test
-    void syncSkipsDisksThatTheNodeCannotEnter() throws Exception {
+    void syncSkipsInaccessibleDisksUnlessAWrittenDiskHasFailed() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {
             root.disks().sync(point -> {
                 throw FolderException.of(closed, "open", point);
@@ -128,7 +128,7 @@ class MountedDisksTest {
         assertThatThrownBy(() -> root.disks().sync(point -> {
                     throw FolderException.of(Errno.DEVICE_FAILED, "open", point);
                 }))
-                .as("bytes of this node may be lost")
+                .as("data that this node wrote to the failed disk may be lost")
                 .isInstanceOf(FolderException.class);
     }
 }

@@ -55,7 +55,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void stampTellsWhatStandsThere() throws IOException {
+    void statReturnsTheTypeAndAttributesOfAnEntry() throws IOException {
         Path file = Files.writeString(dir.resolve("f"), "12345");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         Files.createSymbolicLink(dir.resolve("l"), Path.of("nowhere"));
@@ -74,7 +74,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void whatIsMissingHasNoStamp() throws IOException {
+    void statReturnsNullForMissingPathsAndPathsBelowSymlinks() throws IOException {
         Files.writeString(dir.resolve("f"), "");
         Files.createSymbolicLink(dir.resolve("l"), outside);
         Files.writeString(outside.resolve("x"), "");
@@ -86,7 +86,7 @@ final class NativeFolderRootTest {
 
     /// A thread that keeps directories open must not find a file at its old path after moving the file itself.
     @Test
-    void ownRenamesShowDuringAStay() throws IOException {
+    void threadSeesItsOwnRenamesWhileDirectoriesAreCached() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
         Files.createDirectories(dir.resolve("b"));
         Files.writeString(dir.resolve("a/f"), "of a");
@@ -111,7 +111,7 @@ final class NativeFolderRootTest {
     /// If another program renames a directory that a thread keeps open, the thread's operations follow that
     /// directory. They must never act on the symlink that has taken the old name.
     @Test
-    void aStayIsInTheDirectoryThatItFound() throws IOException {
+    void cachedDirectoryDoesNotFollowASymlinkThatTookItsName() throws IOException {
         Files.createDirectories(dir.resolve("a"));
         Files.writeString(dir.resolve("a/f"), "");
         try (var _ = root.stay()) {
@@ -131,7 +131,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void timesBeforeTheEpochAndFarAheadAreKept() throws IOException {
+    void mtimesBefore1970AndFarInTheFutureArePreserved() throws IOException {
         create("f", "");
         for (long nanos : new long[] {-1_500_000_000L, -1, 0, 1, 4_000_000_000_123_456_789L}) {
             root.setMtime(path("f"), nanos);
@@ -156,7 +156,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void listHoldsEveryRawName() throws IOException {
+    void listingReturnsAllNamesIncludingLongAndNonUtf8Names() throws IOException {
         List<Name> names = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             names.add(Name.of("a-rather-long-file-name-" + i));
@@ -176,7 +176,7 @@ final class NativeFolderRootTest {
     /// A node checks the free space before it receives a file, so tests with a full disk rarely reach a failing
     /// write. This write ends beyond the largest possible offset, which the kernel refuses on every file system.
     @Test
-    void writeThatTheKernelRefusesFails() throws IOException {
+    void writeThatTheKernelRefusesThrowsAnException() throws IOException {
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {
             assertThatThrownBy(() -> file.write(ByteBuffer.allocate(2), Long.MAX_VALUE - 1))
                     .isInstanceOf(FolderException.class);
@@ -184,7 +184,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void contentGoesInAndOut() throws IOException {
+    void fileContentCanBeWrittenReadAndCopied() throws IOException {
         byte[] content = new byte[300_000];
         new java.util.Random(1).nextBytes(content);
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {
@@ -217,7 +217,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void holesStayHoles() throws Exception {
+    void copyPreservesTheHolesOfSparseFiles() throws Exception {
         int apart = 8 << 20;
         try (FileHandle file = root.createExclusive(path("f"), 0644);
                 FileHandle empty = root.createExclusive(path("empty"), 0644);
@@ -262,7 +262,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void modesAreExactAndNeverSetuid() throws IOException {
+    void modesIgnoreTheUmaskAndNeverIncludeSetuid() throws IOException {
         root.mkdir(path("d"), 0777);
         assertThat(stamp("d").mode()).isEqualTo(0777);
         root.createExclusive(path("f"), 0666).close();
@@ -279,7 +279,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void ownerIsSetOnTheExpectedInodeAlone() throws IOException {
+    void ownerIsSetOnlyOnTheExpectedInode() throws IOException {
         create("f", "F");
         create("g", "G");
         root.symlink(Bytes.utf8("f"), path("l"));
@@ -293,14 +293,14 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void accessControlListsAreExactlyThoseThatWereSet() throws IOException {
+    void accessControlListsAreReadBackExactlyAsTheyWereSet() throws IOException {
         create("f", "F");
         root.symlink(Bytes.utf8("f"), path("l"));
         root.mkdir(path("d"), 0755);
         String list = "u::rw,u:1:r,g::-,m::r,o::-";
-        assumeTrue(root.rights(path("f"), stamp("f")).setLists(0640, list), "a file system with access control lists");
+        assumeTrue(root.rights(path("f"), stamp("f")).setLists(0640, list), "the file system must support ACLs");
         assertThat(lists("f")).isEqualTo(list);
-        assertThat(stamp("f").mode()).as("the mask is in place of the group").isEqualTo(0640);
+        assertThat(stamp("f").mode()).as("the group bits show the ACL mask").isEqualTo(0640);
         assertThat(root.rights(path("d"), stamp("d")).setLists(0755, "d:u::rwx,d:g::rx,d:g:1:rwx,d:m::rwx,d:o::-"))
                 .isTrue();
         assertThat(lists("l")).isEmpty();
@@ -328,17 +328,17 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void listsOfAnyLengthAreRead() throws IOException {
+    void longAccessControlListIsReadCompletely() throws IOException {
         create("f", "F");
         String many =
                 IntStream.range(1000, 1060).mapToObj(id -> "u:" + id + ":r").collect(Collectors.joining(","));
         String list = "u::rw," + many + ",g::-,m::r,o::-";
-        assumeTrue(root.rights(path("f"), stamp("f")).setLists(0640, list), "a file system with access control lists");
+        assumeTrue(root.rights(path("f"), stamp("f")).setLists(0640, list), "the file system must support ACLs");
         assertThat(lists("f")).isEqualTo(list);
     }
 
     @Test
-    void renameKeepsReplacesOrExchanges() throws IOException {
+    void renameKeepsReplacesOrSwapsTheTargetDependingOnTheMode() throws IOException {
         create("a", "A");
         create("b", "B");
         assertRefused(Errno.EXISTS, () -> rename("a", "b", RenameMode.NO_REPLACE));
@@ -356,7 +356,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void entriesMoveBetweenRoots() throws IOException {
+    void filesCanBeMovedAndLinkedBetweenTwoRoots() throws IOException {
         try (NativeFolderRoot state = NativeFolderRoot.open(outside)) {
             state.mkdir(path("staged"), 0700);
             state.createExclusive(path("staged/1"), 0644).close();
@@ -374,7 +374,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void namesAreRemovedByKind() throws IOException {
+    void rmdirRemovesOnlyEmptyDirectoriesAndUnlinkOnlyFiles() throws IOException {
         root.mkdir(path("d"), 0755);
         create("d/f", "");
         assertRefused(Errno.NOT_EMPTY, () -> root.rmdir(path("d")));
@@ -390,7 +390,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void pathsLongerThanOneCallTakesWork() throws IOException {
+    void pathsLongerThanPathMaxAreSupported() throws IOException {
         RelativePath deep = RelativePath.ROOT;
         for (int i = 0; i < 40; i++) {
             deep = deep.child(Name.of(i + "x".repeat(250)));
@@ -411,7 +411,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void writersAreSeenAndNobodyIsKilled() throws Exception {
+    void openWritersAreDetectedAndABrokenLeaseDoesNotKillTheProcess() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();
@@ -438,7 +438,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void symlinkSwappedIntoAParentNeverLeadsOutside() throws Exception {
+    void replacingAParentWithASymlinkNeverLeadsOutsideTheFolder() throws Exception {
         Files.createDirectory(dir.resolve("real"));
         Files.createSymbolicLink(dir.resolve("link"), outside);
         Files.writeString(outside.resolve("secret"), "secret");
@@ -484,7 +484,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void rootThatWasReplacedIsNoLongerInPlace() throws IOException {
+    void rootDetectsThatItsDirectoryWasMovedOrReplaced() throws IOException {
         assertThat(root.isInPlace()).isTrue();
         Files.move(dir, dir.resolveSibling("moved"), StandardCopyOption.ATOMIC_MOVE);
         assertThat(root.isInPlace()).isFalse();
@@ -495,7 +495,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void closedRootRefuses() throws IOException {
+    void closedRootAndClosedFileRejectFurtherCalls() throws IOException {
         FileHandle file = root.openRead(created("f"));
         root.close();
         root.close();
@@ -507,7 +507,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void spaceIsMeasured() throws IOException {
+    void totalAndFreeSpaceAreReported() throws IOException {
         FreeSpace space = root.freeSpace();
         var store = Files.getFileStore(dir);
         assertThat(space.totalBytes()).isEqualTo(store.getTotalSpace());
@@ -515,10 +515,10 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void errorsNameOperationPathAndNumber() {
+    void errorMessageContainsTheOperationPathAndErrno() {
         assertThatThrownBy(() -> root.openRead(path("a/b")))
                 .isInstanceOf(FolderException.class)
-                .hasMessage("open a/b: no such entry (errno 2)");
+                .hasMessage("open a/b: no such file or directory (errno 2)");
     }
 
     private void assertRefused(Errno errno, Refusable action) {

@@ -27,14 +27,14 @@ final class ProcWritersTest {
     }
 
     @Test
-    void openForReadingIsNoWriter() throws IOException {
+    void processThatOnlyReadsIsNotAWriter() throws IOException {
         try (RandomAccessFile _ = new RandomAccessFile(file.toFile(), "r")) {
             assertThat(found()).isNotEqualTo(ProcWriters.Found.SOME);
         }
     }
 
     @Test
-    void openForWritingIsWriterUntilItIsClosed() throws IOException {
+    void processIsAWriterUntilItClosesTheFile() throws IOException {
         try (RandomAccessFile _ = new RandomAccessFile(file.toFile(), "rw")) {
             assertThat(found()).isEqualTo(ProcWriters.Found.SOME);
         }
@@ -42,7 +42,7 @@ final class ProcWritersTest {
     }
 
     @Test
-    void sharedMappingIsWriterAfterItsFileIsClosed() throws IOException {
+    void sharedMappingCountsAsAWriterEvenAfterTheFileIsClosed() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, arena);

@@ -56,27 +56,27 @@ class DoubtfulRulesTest {
             value = {
                 "*.log # logs|*.log|comment",
                 "*.log #logs|*.log|comment",
-                " *.log|*.log|blanks",
-                "\t*.log|*.log|blanks",
-                "*.log\t|*.log|blanks",
-                "./build/|/build/|begin in the folder",
-                "a/./b|a/b|letter by letter",
-                "a//b|a/b|letter by letter",
-                "FOLDER/build|/build|begin in the folder",
-                "!FOLDER/build|!/build|begin in the folder",
+                " *.log|*.log|white space",
+                "\t*.log|*.log|white space",
+                "*.log\t|*.log|white space",
+                "./build/|/build/|at the top of the folder",
+                "a/./b|a/b|matched literally",
+                "a//b|a/b|matched literally",
+                "FOLDER/build|/build|at the top of the folder",
+                "!FOLDER/build|!/build|at the top of the folder",
                 "\"*.log\"|*.log|quotes",
                 "'build/'|build/|quotes",
                 "\u201e*.log\u201c|*.log|quotes",
-                "*.{log,tmp}|*.log and *.tmp on lines of their own|braces",
-                "*.log *.tmp|*.log and *.tmp on lines of their own|a line is one rule",
-                "*.log, *.tmp|*.log and *.tmp on lines of their own|a line is one rule",
-                "build/;dist/|build/ and dist/ on lines of their own|a line is one rule",
+                "*.{log,tmp}|*.log and *.tmp on separate lines|braces",
+                "*.log *.tmp|*.log and *.tmp on separate lines|only one pattern",
+                "*.log, *.tmp|*.log and *.tmp on separate lines|only one pattern",
+                "build/;dist/|build/ and dist/ on separate lines|only one pattern",
                 "build\\out|build/out|separated by /",
                 ".*\\.log$|*.log|regular expression",
                 "^build|/build|regular expression",
-                " './build/' # mine|/build/|blanks",
+                " './build/' # mine|/build/|white space",
             })
-    void formThatIgnoresNothingIsNamed(String line, String right, String reason) throws Exception {
+    void commonSyntaxMistakeIsReportedWithACorrection(String line, String right, String reason) throws Exception {
         make("notes.txt");
         String written = line.replace("FOLDER", folder.toString());
         assertThat(doubts("# mine\n*.bak\n" + written + "\n"))
@@ -112,7 +112,7 @@ class DoubtfulRulesTest {
                 " # a comment",
                 "**/t/**",
             })
-    void ordinaryRuleIsNotNamed(String line) throws Exception {
+    void correctRuleIsNotReported(String line) throws Exception {
         make("notes.txt");
         assertThat(doubts(line + "\n")).isEmpty();
     }
@@ -128,29 +128,32 @@ class DoubtfulRulesTest {
                 "* copy*|d/page copy 2.txt",
                 "build dist|build dist/",
             })
-    void lineThatMatchesSomethingIsMeantSo(String line, String path) throws Exception {
+    void suspiciousRuleIsNotReportedIfItMatchesAFile(String line, String path) throws Exception {
         make(path, "build/", "dist/", "copy");
         assertThat(doubts(line + "\n")).isEmpty();
     }
 
     @Test
-    void severalNamesAreNamedIfTheyAreThere() throws Exception {
+    void twoNamesOnOneLineAreReportedIfTheFilesExist() throws Exception {
         make("build/", "dist/");
         assertThat(doubts("build dist\n"))
                 .singleElement()
                 .asString()
-                .contains("write build and dist on lines of their own");
+                .contains("write build and dist on separate lines");
     }
 
     @ParameterizedTest
     @CsvSource({"M\u00fcll/, Mu\u0308ll/", "Mu\u0308ll/, M\u00fcll/"})
-    void accentsInAnotherFormOfUnicodeAreNamed(String line, String path) throws Exception {
+    void ruleWithADifferentUnicodeNormalizationIsReported(String line, String path) throws Exception {
         make("d/" + path);
-        assertThat(doubts(line + "\n")).singleElement().asString().contains("write M*ll/ (", "another form of Unicode");
+        assertThat(doubts(line + "\n"))
+                .singleElement()
+                .asString()
+                .contains("write M*ll/ (", "different Unicode normalization form");
     }
 
     @Test
-    void nameInAnotherEncodingIsNamed() throws Exception {
+    void ruleThatIsNotUtf8IsReported() throws Exception {
         make("M\u00fcll/");
         Bytes latin = Bytes.wrap("M\u00fcll/\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(doubts(latin, PATIENCE))
@@ -161,26 +164,26 @@ class DoubtfulRulesTest {
 
     /// The warning must not send escape sequences to the terminal, and must not hide the mistake in the rule.
     @Test
-    void lineIsShownWithItsBackslashesAndWithoutControlCharacters() throws Exception {
+    void warningKeepsBackslashesAndEscapesControlCharacters() throws Exception {
         assertThat(doubts("./a\\ b\u001b1m\n"))
                 .containsExactly("line 1 matches nothing here: ./a\\ b\\x1b1m; write /a\\ b\\x1b1m"
-                        + " (paths begin in the folder)");
+                        + " (a path starts with / at the top of the folder)");
     }
 
     @Test
-    void whatIsNotKnownIsAsked() throws Exception {
+    void warningIsTentativeIfTheSearchTimesOut() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }
         assertThat(doubts(Bytes.utf8("./f\n"), Duration.ZERO))
                 .singleElement()
                 .asString()
-                .startsWith("does line 1 match anything: ./f? If not, write /f");
+                .startsWith("line 1 may match nothing: ./f; if so, write /f");
     }
 
     @ParameterizedTest
     @EnumSource
-    void listInAnyFormHasTheSameRules(SavedForm form) throws IOException {
+    void rulesAreTheSameInEveryEncodingAndLineEnding(SavedForm form) throws IOException {
         Bytes saved = Bytes.wrap(form.of("# Logs\n*.log\n\nbuild/\n!keep.log\n"));
         IgnoreRules rules = IgnoreRules.parse(saved);
 
@@ -193,19 +196,19 @@ class DoubtfulRulesTest {
     }
 
     @Test
-    void nameThatEndsWithANoBreakSpaceStaysIgnored() {
+    void ruleEndingInANoBreakSpaceStillMatchesThatExactName() {
         assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
                 .isTrue();
     }
 
     @Test
-    void invisibleCharactersInARuleAreNamed() throws IOException {
+    void invisibleCharactersInARuleAreReported() throws IOException {
         make("my notes/", "at 9\u202fAM.png");
         assertThat(doubts("\u00a0*.log\nmy\u00a0notes/\nat 9\u202fAM.png\n\ufeff*.tmp\n*\0.\0o\0\n"))
                 .satisfiesExactly(
                         doubt -> assertThat(doubt)
                                 .startsWith("line 1")
-                                .endsWith("write *.log (it has a no-break space (U+00A0))"),
+                                .endsWith("write *.log (the pattern contains a no-break space (U+00A0))"),
                         doubt -> assertThat(doubt).startsWith("line 2").contains("write my notes/"),
                         doubt -> assertThat(doubt).startsWith("line 4").contains("U+FEFF"),
                         doubt -> assertThat(doubt).startsWith("line 5").contains("save the whole file as UTF-8"));

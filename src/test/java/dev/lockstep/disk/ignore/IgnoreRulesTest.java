@@ -72,13 +72,13 @@ class IgnoreRulesTest {
                 "*|x|true",
                 "a[|a[|false",
             })
-    void ruleMatchesAsWithGit(String rule, String path, boolean isIgnored) throws Exception {
+    void ruleMatchesTheSamePathsAsInGit(String rule, String path, boolean isIgnored) throws Exception {
         assertThat(isIgnored(rule, path)).isEqualTo(isIgnored);
     }
 
     /// Compares the decisions with those of `git check-ignore` for the same rules and paths, if git is installed.
     @Test
-    void gitAgrees(@TempDir Path repository) throws Exception {
+    void decisionsAgreeWithGitCheckIgnore(@TempDir Path repository) throws Exception {
         assumeTrue(isGitHere(repository), "git is installed");
         String rules =
                 "*.log\n!keep.log\n/top\nbuild/\na/**/b\ndoc/f*\n[!a-c]x\n\\#x\nx\\ \n\\!y\n?\u00e9\nq\\*\n*~\nm/*\n!m/n\n";
@@ -149,13 +149,13 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void nothingInIgnoredDirectoryCanBeExcepted() {
+    void fileInAnIgnoredDirectoryCannotBeReincluded() {
         assertThat(isIgnored("build/\n!build/keep\n", "build/keep")).isTrue();
         assertThat(isIgnored("build/*\n!build/keep\n", "build/keep")).isFalse();
     }
 
     @Test
-    void conflictCopyIsIgnoredIfWhatItIsACopyOfIs() {
+    void conflictCopyIsIgnoredOnlyIfItsOriginalIsIgnored() {
         String onlySite = "/*\n!/site/\n!/site.conf\n";
         assertThat(isIgnored(onlySite, "site (conflict node1 1a2b3c4d).conf")).isFalse();
         assertThat(isIgnored(onlySite, "site (conflict node1 1a2b3c4d 2).conf")).isFalse();
@@ -167,7 +167,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void namesThatAreNoUtf8AreMatchedByteByByte() {
+    void nonUtf8NamesAreMatchedByteByByte() {
         RelativePath odd = RelativePath.ROOT.child(new Name(Bytes.wrap(new byte[] {'a', (byte) 0xff, '.', 'o'})));
         assertThat(IgnoreRules.parse(Bytes.utf8("*.o")).isIgnored(odd, false)).isTrue();
         assertThat(IgnoreRules.parse(Bytes.utf8("a?.o")).isIgnored(odd, false)).isTrue();
@@ -180,14 +180,14 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void fileOfRulesIsNeverIgnoredItself() {
+    void ignoreFileInTheRootIsNeverIgnored() {
         assertThat(isIgnored("*", ".lockstepignore")).isFalse();
         assertThat(isIgnored("*", "d/.lockstepignore")).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"UTF-8, \ufeff", "UTF-8, ''", "UTF-16LE, \ufeff", "UTF-16LE, ''", "UTF-16BE, \ufeff"})
-    void fileIsReadAsEditorsSaveIt(String charset, String mark) {
+    void ignoreFileMayUseUtf16AByteOrderMarkOrAnyLineEnding(String charset, String mark) {
         for (String lineEnd : List.of("\n", "\r\n", "\r")) {
             String text = (mark + "# mine\n*.a\nM\u00fcll/\n").replace("\n", lineEnd);
             IgnoreRules rules = IgnoreRules.parse(Bytes.wrap(text.getBytes(Charset.forName(charset))));
@@ -198,7 +198,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void decidingLineIsNamed() {
+    void decisionIncludesTheMatchingLine() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("# mine\n*.log\n!keep.log\nbuild/\n"));
         assertThat(rules.decide(RelativePath.of("d/a.log"), false))
                 .contains(new IgnoreRules.Decision(2, "*.log", true));
@@ -210,7 +210,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void whatIsNoRuleIsNamed() {
+    void invalidLinesAndExceededLimitsAreReported() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("ok\n\n# a comment\na*b*c*d*e\n/\n"));
         assertThat(rules.problems()).hasSize(2);
         assertThat(rules.problems().getFirst()).startsWith("line 4 ");
@@ -224,7 +224,7 @@ class IgnoreRulesTest {
 
     /// A name that is crafted to be expensive to match must take a bounded amount of processor time.
     @Test
-    void hardestRuleAndNameTakeShortTime() {
+    void worstCaseRuleIsMatchedInBoundedTime() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("a*a*a*b\n*a*a*b\n".repeat(10)));
         assertThat(rules.problems()).isEmpty();
         RelativePath hard = RelativePath.of("a".repeat(255));

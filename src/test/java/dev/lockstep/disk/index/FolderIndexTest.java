@@ -35,7 +35,7 @@ final class FolderIndexTest {
 
     /// Compares an index that has its records in memory with one that reads them from disk.
     @Test
-    void recordsInMemoryAreThoseOnDisk(@TempDir Path directory) throws IOException {
+    void cachedRecordsMatchTheRecordsOnDisk(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             FolderIndex index = new FolderIndex(store);
             for (int step = 0; step < STEPS; step++) {
@@ -51,7 +51,7 @@ final class FolderIndexTest {
     }
 
     @Test
-    void totalOfBytesIsCountedAfterARunOfTheFirstRelease() {
+    void totalFileSizeIsRecountedAfterTheFirstReleaseUsedTheIndex() {
         MemoryIndexStore store = new MemoryIndexStore();
         FolderIndex index = new FolderIndex(store);
         while (index.fileBytes() == 0) {
@@ -67,7 +67,7 @@ final class FolderIndexTest {
         assertThat(reopened.fileBytes()).isEqualTo(index.fileBytes());
         assertThat(reopened.entries()).isEqualTo(index.entries());
         assertThat(store.get(key))
-                .as("totals that would be outdated after a kill")
+                .as("the stored totals are removed, because a crash would leave them stale")
                 .isNull();
     }
 
@@ -78,7 +78,7 @@ final class FolderIndexTest {
     }
 
     @Test
-    void readingTogetherFindsTheSameRecordsAsOneByOne(@TempDir Path directory) throws IOException {
+    void batchReadsReturnTheSameRecordsAsSingleReads(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             FolderIndex index = new FolderIndex(store);
             List<EntryId> ids =

@@ -23,7 +23,7 @@ final class SpillingMapTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void behavesLikeASortedMap(int seed, @TempDir Path directory) throws IOException {
+    void spillingMapBehavesLikeATreeMap(int seed, @TempDir Path directory) throws IOException {
         Random random = new Random(seed);
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             Workspace workspace = new Workspace(store);
@@ -55,7 +55,7 @@ final class SpillingMapTest {
     }
 
     @Test
-    void onlyALargeSetUsesTheStoreAndOnlyUntilItIsEmpty() {
+    void setSpillsOnlyWhenLargeAndFreesTheStoreWhenEmpty() {
         MemoryIndexStore store = new MemoryIndexStore();
         SpillingSet<EntryId> set = new Workspace(store).set(Codec.ENTRY, MEMORY_MAX);
         List<EntryId> ids = LongStream.range(0, 1000).mapToObj(EntryId::new).toList();

@@ -25,18 +25,18 @@ final class AccountsTest {
     }
 
     @Test
-    void whatIsNoNumberOfAUserIsUnknown() {
+    void invalidNumericOwnerIsTreatedAsUnknown() {
         for (String name :
                 new String[] {"+0", "+01", "+", "+4294967295", "+4294967296", "+99999999999", "+1a", "+-1"}) {
             assertThat(users.id(name)).as(name).isEqualTo(Accounts.UNKNOWN);
         }
         assertThat(users.id(String.valueOf(NAMELESS)))
-                .as("a name in some directory services")
+                .as("a bare number is a name in some directory services")
                 .isEqualTo(Accounts.UNKNOWN);
     }
 
     @Test
-    void whoCallsTheApiWithoutANameOwnsTheNewFile() {
+    void userWithoutANameOwnsTheFilesThatItCreates() {
         LocalUsers here = new LocalUsers(System::nanoTime);
         Attributes owned = here.ofNew(NAMELESS, Kind.FILE, new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 0777, 2, 0, 0));
         assertThat(owned.owner()).isEqualTo("+" + NAMELESS);

@@ -20,7 +20,7 @@ final class ApiSocketTest {
     }
 
     @Test
-    void socketOfARunningNodeIsLeftAlone() throws IOException {
+    void socketOfARunningNodeIsNotRemoved() throws IOException {
         try (ServerSocketChannel running = listen(ApiSocket.in(state))) {
             assertThat(running.isOpen()).isTrue();
             assertThat(ApiSocket.free(state, true)).isNull();
@@ -37,7 +37,7 @@ final class ApiSocketTest {
     }
 
     @Test
-    void pathThatIsTooLongForASocketGivesNone() throws IOException {
+    void noSocketIsUsedIfThePathIsTooLong() throws IOException {
         Path fits =
                 state.resolve("d".repeat(106 - ApiSocket.in(state).toString().length() - 1));
         Files.createDirectory(fits);

@@ -38,7 +38,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void diskThatHeldTheStateIsExpectedAgain() throws IOException {
+    void diskThatHeldTheStateIsReportedWhenItIsNotMounted() throws IOException {
         setMounted(true);
         mounts.remember(home);
         assertThat(mounts.obstacle(home)).isEmpty();
@@ -51,7 +51,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void stateOnTheRootDiskExpectsNothing() throws IOException {
+    void stateOnTheRootFileSystemRequiresNoMount() throws IOException {
         setMounted(false);
         mounts.remember(home);
         assertThat(mounts.record()).doesNotExist();
@@ -59,7 +59,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void diskInFstabIsExpectedIfItIsMountedAtBoot() throws IOException {
+    void diskInFstabIsRequiredOnlyIfItIsMountedAtBoot() throws IOException {
         setMounted(false);
         String line = "/dev/sdb1\t" + escapedDisk() + "  ext4 ";
         Files.writeString(

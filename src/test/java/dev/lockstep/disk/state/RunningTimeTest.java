@@ -49,7 +49,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void countsOverAllStarts() throws Exception {
+    void runningTimeAccumulatesAcrossRestarts() throws Exception {
         long first = now();
         pass(DAY);
         restart(Duration.ofHours(5));
@@ -62,7 +62,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void oneStartWithTheClockAheadMakesNothingOld() throws Exception {
+    void runWithTheClockSetAheadDoesNotAgeFiles() throws Exception {
         long before = now();
         pass(DAY);
         restart(Duration.ofDays(60));
@@ -76,7 +76,7 @@ final class RunningTimeTest {
 
     /// A machine whose clock has no battery starts in 1970, and keeps that time until a time server answers.
     @Test
-    void filesFromATimeWithTheClockBehindAreNotOldOnceItIsSet() {
+    void correctingAClockThatWasBehindDoesNotAgeFiles() {
         Instant right = wallClock;
         wallClock = Instant.ofEpochSecond(60);
         pass(Duration.ofMinutes(1));
@@ -89,13 +89,13 @@ final class RunningTimeTest {
     }
 
     @Test
-    void filesFromBeforeTheFirstStartAgeFromThen() {
+    void ageOfPreexistingFilesIsCountedFromTheFirstStart() {
         pass(DAY);
         assertAge(now() - DAY.multipliedBy(400).toNanos(), DAY);
     }
 
     @Test
-    void killedRunMakesNothingOld() throws Exception {
+    void killingTheNodeDoesNotMakeFilesAppearOlder() throws Exception {
         pass(Duration.ofMinutes(50));
         long last = now();
         restart(Duration.ZERO);
@@ -108,7 +108,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void damagedCountBeginsAnew() throws Exception {
+    void runningTimeRestartsFromZeroIfItsFileIsDamaged() throws Exception {
         restart(Duration.ZERO);
         Files.writeString(directory.resolve("running"), "garbage");
         start();

@@ -30,7 +30,7 @@ class ServiceNotifierTest {
     private Path directory;
 
     @Test
-    void linesArriveInOneMessage() throws Throwable {
+    void severalLinesAreSentInOneMessage() throws Throwable {
         try (Manager manager = new Manager(directory.resolve("notify"))) {
             new ServiceNotifier(directory.resolve("notify").toString()).send("READY=1", "STATUS=all is well");
             assertThat(manager.receive()).isEqualTo("READY=1\nSTATUS=all is well");
@@ -38,13 +38,13 @@ class ServiceNotifierTest {
     }
 
     @Test
-    void nobodyNeedListen() {
+    void sendingToAMissingSocketDoesNotThrow() {
         new ServiceNotifier(directory.resolve("missing").toString()).send("READY=1");
         new ServiceNotifier("/" + "long".repeat(100)).send("READY=1");
     }
 
     @Test
-    void managerThatReadsNothingDoesNotBlock() throws Throwable {
+    void sendingDoesNotBlockIfTheServiceManagerStopsReading() throws Throwable {
         try (Manager _ = new Manager(directory.resolve("notify"))) {
             ServiceNotifier notifier =
                     new ServiceNotifier(directory.resolve("notify").toString());

@@ -53,7 +53,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void stateIsPrivateAndSaysWhoRuns() throws Exception {
+    void stateDirectoryIsPrivateAndRecordsThePidAndApiAddress() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory state = open(config)) {
             assertThat(Files.getPosixFilePermissions(state.path()))
@@ -66,7 +66,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnOneStateIsRefusedAndTheHolderNamed() throws Exception {
+    void secondNodeOnTheSameStateDirectoryIsRefusedWithTheFirstNodesPid() throws Exception {
         StateDirectory first = open(config("f", "s"));
         assertThatThrownBy(() -> open(config("g", "s")))
                 .isInstanceOf(StartRefused.class)
@@ -77,7 +77,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnOneFolderIsRefusedAndLeavesItsStateFree() throws Exception {
+    void secondNodeOnTheSameFolderIsRefusedAndUnlocksItsStateDirectory() throws Exception {
         StateDirectory first = open(config("f", "s"));
         Path link = Files.createSymbolicLink(home.resolve("link"), home.resolve("f"));
         for (String folder : new String[] {"f", link.getFileName().toString()}) {
@@ -93,7 +93,7 @@ final class StateDirectoryTest {
     /// If the state directory has records of the folder's files, an unmounted or deleted folder must not be
     /// created again.
     @Test
-    void folderOfKnownStateIsNotMadeAgain() throws Exception {
+    void missingFolderIsNotRecreatedAfterTheNodeHasRun() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory state = open(config)) {
             state.nextStart(AT_SECOND_100);
@@ -101,13 +101,13 @@ final class StateDirectoryTest {
         Files.delete(config.folder());
         assertThatThrownBy(() -> open(config))
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContaining("the folder " + config.folder() + " is gone")
+                .hasMessageContaining("the folder " + config.folder() + " is missing")
                 .hasMessageContaining("lockstep members replace node1");
         assertThat(config.folder()).doesNotExist();
     }
 
     @Test
-    void everyStartHasTheNextIncarnation() throws Exception {
+    void everyStartIncrementsTheIncarnationNumber() throws Exception {
         for (int start = 1; start <= 3; start++) {
             try (StateDirectory state = open(config("f", "s"))) {
                 assertThat(StateDirectory.hasRun(state.path())).isEqualTo(start > 1);
@@ -117,7 +117,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void incarnationComesOnlyOnceIfTheStateIsPutBack() throws Exception {
+    void incarnationNumberIsNotReusedAfterRestoringABackup() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             state.nextStart(AT_SECOND_100);
             String older = Files.readString(state.part(StateDirectory.INCARNATION));
@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void damagedIncarnationIsNamed() throws Exception {
+    void damagedIncarnationFileIsReportedWithItsPath() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");
@@ -141,12 +141,12 @@ final class StateDirectoryTest {
 
     /// A downgrade to an older release must not damage anything.
     @Test
-    void whatNewerBuildWroteIsRefusedAndLeftAsItIs() throws Exception {
+    void stateWrittenByANewerReleaseIsRefusedAndNotModified() throws Exception {
         NodeConfig config = config("f", "s");
         open(config).close();
         CheckedFile.write(FILES, config.state(), "format", "format 99\nbuild 7.5.1\n");
         Files.delete(config.folder());
-        List<String> before = whatIsIn(config.state());
+        List<String> before = listWithTimes(config.state());
 
         assertThatThrownBy(() -> open(config))
                 .isInstanceOf(StartRefused.class)
@@ -154,12 +154,12 @@ final class StateDirectoryTest {
                 .hasMessageContaining("install 7.5.1 again")
                 .message()
                 .doesNotContain("\n");
-        assertThat(whatIsIn(config.state())).isEqualTo(before);
+        assertThat(listWithTimes(config.state())).isEqualTo(before);
         assertThat(config.folder()).doesNotExist();
     }
 
     @Test
-    void onlyOwnerNumbersRaiseTheFormatAndItStays() throws Exception {
+    void enablingNumericOwnersRaisesTheFormatVersionPermanently() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory directory = open(config)) {
             assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
@@ -169,7 +169,7 @@ final class StateDirectoryTest {
         assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 2\n");
     }
 
-    private static List<String> whatIsIn(Path directory) throws IOException {
+    private static List<String> listWithTimes(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             List<String> all = new ArrayList<>();
             for (Path file : files.sorted().toList()) {
@@ -180,7 +180,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void fullDiskNamesTheFile() throws Exception {
+    void diskFullErrorIncludesThePath() throws Exception {
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
             assertThatThrownBy(() -> DurableFiles.write(full, Bytes.utf8("x")))
                     .satisfies(failure -> assertThat(DurableFiles.named("write", home, (IOException) failure))
@@ -189,7 +189,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void failedWriteNamesTheFileAndLeavesTheOldOne() throws Exception {
+    void failedWriteReportsThePathAndKeepsTheOldContent() throws Exception {
         Path file = home.resolve("file");
         FILES.write(file, Bytes.utf8("old"));
         Files.createDirectories(home.resolve("file.new/occupied"));
@@ -200,7 +200,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void holderOfPortIsNamed() throws Exception {
+    void portInUseErrorNamesTheProcessThatHoldsThePort() throws Exception {
         PortHolder ports = new PortHolder(Machine.real());
         int port = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -62,8 +62,10 @@ public final class AccessList {
         AccessList list = new AccessList();
         for (String rule : text) {
             int end = rule.lastIndexOf(':');
-            String rights = rule.substring(end);
-            int bits = (rights.contains("r") ? 4 : 0) | (rights.contains("w") ? 2 : 0) | (rights.contains("x") ? 1 : 0);
+            String permissions = rule.substring(end);
+            int bits = (permissions.contains("r") ? 4 : 0)
+                    | (permissions.contains("w") ? 2 : 0)
+                    | (permissions.contains("x") ? 1 : 0);
             list.rules.put(rule.substring(0, end), bits);
         }
         return list;
@@ -72,13 +74,13 @@ public final class AccessList {
     /// The entries as text, such as `u:games:r`.
     List<String> text() {
         return rules.entrySet().stream()
-                .map(rule -> rule.getKey() + ":" + rights(rule.getValue()))
+                .map(rule -> rule.getKey() + ":" + permissions(rule.getValue()))
                 .toList();
     }
 
-    private static String rights(int bits) {
-        String rights = ((bits & 4) == 0 ? "" : "r") + ((bits & 2) == 0 ? "" : "w") + ((bits & 1) == 0 ? "" : "x");
-        return rights.isEmpty() ? "-" : rights;
+    private static String permissions(int bits) {
+        String permissions = ((bits & 4) == 0 ? "" : "r") + ((bits & 2) == 0 ? "" : "w") + ((bits & 1) == 0 ? "" : "x");
+        return permissions.isEmpty() ? "-" : permissions;
     }
 
     // --- binary format of the kernel ---
@@ -90,11 +92,11 @@ public final class AccessList {
         in.position(in.position() + HEADER_BYTES);
         while (in.remaining() >= RULE_BYTES) {
             int tag = in.getShort();
-            int rights = in.getShort();
+            int permissions = in.getShort();
             int id = in.getInt();
             boolean isNamed = !TAGS.contains(tag);
             String who = KINDS.get(TAGS.indexOf(isNamed ? tag / 2 : tag)) + (isNamed ? id : "");
-            list.rules.merge(isNamed && isLong ? NAMELESS : who, rights, (some, others) -> some & others);
+            list.rules.merge(isNamed && isLong ? NAMELESS : who, permissions, (some, others) -> some & others);
         }
         return list;
     }
@@ -105,9 +107,9 @@ public final class AccessList {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + rules.size() * RULE_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(VERSION);
-        rules.forEach((who, rights) -> {
+        rules.forEach((who, permissions) -> {
             int tag = TAGS.get(KINDS.indexOf(kind(who)));
-            out.putShort((short) (isNamed(who) ? 2 * tag : tag)).putShort(rights.shortValue());
+            out.putShort((short) (isNamed(who) ? 2 * tag : tag)).putShort(permissions.shortValue());
             out.putInt(isNamed(who) ? Integer.parseInt(who.substring(OWNER.length())) : -1);
         });
         return out.flip();
@@ -124,7 +126,7 @@ public final class AccessList {
         return rules.keySet().stream().filter(AccessList::isNamed).toList();
     }
 
-    private int rights(String who) {
+    private int permissions(String who) {
         return rules.getOrDefault(who, 0);
     }
 
@@ -136,18 +138,18 @@ public final class AccessList {
     /// @param group the group of the file
     public boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
         if (user == owner) {
-            return has(rights(OWNER), wanted);
+            return has(permissions(OWNER), wanted);
         }
-        if (rules.containsKey(MASK) && rights(MASK) == 0) {
+        if (rules.containsKey(MASK) && permissions(MASK) == 0) {
             // With an empty mask, Linux uses only the permission bits (acl_permission_check in fs/namei.c).
-            return has(groups.contains(group) ? 0 : rights(OTHERS), wanted);
+            return has(groups.contains(group) ? 0 : permissions(OTHERS), wanted);
         }
         if (rules.containsKey(NAMELESS)) {
             // The anonymous holder may include this user, so grant only the permissions that apply in every case.
-            return has(masked(rights(NAMELESS)) & masked(rights(GROUP)) & rights(OTHERS), wanted);
+            return has(masked(permissions(NAMELESS)) & masked(permissions(GROUP)) & permissions(OTHERS), wanted);
         }
         if (rules.containsKey(OWNER + user)) {
-            return has(masked(rights(OWNER + user)), wanted);
+            return has(masked(permissions(OWNER + user)), wanted);
         }
         List<Integer> asMember = rules.entrySet().stream()
                 .filter(rule -> rule.getKey().startsWith(GROUP))
@@ -156,36 +158,36 @@ public final class AccessList {
                 .map(rule -> masked(rule.getValue()))
                 .toList();
         return asMember.isEmpty()
-                ? has(rights(OTHERS), wanted)
-                : asMember.stream().anyMatch(rights -> has(rights, wanted));
+                ? has(permissions(OTHERS), wanted)
+                : asMember.stream().anyMatch(permissions -> has(permissions, wanted));
     }
 
-    private static boolean has(int rights, int wanted) {
-        return (rights & wanted) == wanted;
+    private static boolean has(int permissions, int wanted) {
+        return (permissions & wanted) == wanted;
     }
 
     /// Applies the mask, which limits all holders except the owner and `o:` (others).
-    private int masked(int rights) {
-        return rights & rules.getOrDefault(MASK, ALL);
+    private int masked(int permissions) {
+        return permissions & rules.getOrDefault(MASK, ALL);
     }
 
     /// Returns the permission bits of a file that has this list. If the list has named users or groups, the group
     /// bits are the mask.
     public int mode() {
-        int group = named().isEmpty() ? masked(rights(GROUP)) : rights(MASK);
-        return rights(OWNER) << 6 | group << 3 | rights(OTHERS);
+        int group = named().isEmpty() ? masked(permissions(GROUP)) : permissions(MASK);
+        return permissions(OWNER) << 6 | group << 3 | permissions(OTHERS);
     }
 
     /// Returns the permission bits to use on a file system without ACLs. The bits never grant more than the list
     /// does, even though a named user counts there as a member of the owning group or as one of the others.
     public int modeAlone() {
-        int group = masked(rights(GROUP));
-        int others = rights(OTHERS);
+        int group = masked(permissions(GROUP));
+        int others = permissions(OTHERS);
         for (String who : named()) {
-            others &= masked(rights(who));
-            group &= who.startsWith(GROUP) ? ALL : masked(rights(who));
+            others &= masked(permissions(who));
+            group &= who.startsWith(GROUP) ? ALL : masked(permissions(who));
         }
-        return rights(OWNER) << 6 | group << 3 | others;
+        return permissions(OWNER) << 6 | group << 3 | others;
     }
 
     /// Combines this list with a mode that was replicated separately. A mode that differs from [#modeAlone] was
@@ -214,9 +216,9 @@ public final class AccessList {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
         String group = rules.containsKey(MASK) ? MASK : GROUP;
-        list.rules.put(OWNER, rights(OWNER) & mode >> 6);
-        list.rules.put(group, rights(group) & mode >> 3);
-        list.rules.put(OTHERS, rights(OTHERS) & mode);
+        list.rules.put(OWNER, permissions(OWNER) & mode >> 6);
+        list.rules.put(group, permissions(group) & mode >> 3);
+        list.rules.put(OTHERS, permissions(OTHERS) & mode);
         return list;
     }
 
@@ -228,12 +230,12 @@ public final class AccessList {
     ///     translate the holder
     public AccessList translated(UnaryOperator<String> translation) {
         AccessList list = new AccessList();
-        rules.forEach((who, rights) -> {
+        rules.forEach((who, permissions) -> {
             String here = isNamed(who) ? translation.apply(who) : who;
             if (!here.isEmpty()) {
-                list.rules.merge(here, rights, (some, others) -> some & others);
+                list.rules.merge(here, permissions, (some, others) -> some & others);
             } else if (who.startsWith(GROUP)) {
-                list.rules.merge(OTHERS, masked(rights), (some, others) -> some & others);
+                list.rules.merge(OTHERS, masked(permissions), (some, others) -> some & others);
             }
         });
         return list;
@@ -248,9 +250,9 @@ public final class AccessList {
         }
         AccessList list = new AccessList();
         list.rules.putAll(rules);
-        agreed.rules.forEach((who, rights) -> {
+        agreed.rules.forEach((who, permissions) -> {
             if (!left.rules.containsKey(who)) {
-                list.rules.putIfAbsent(who, rights);
+                list.rules.putIfAbsent(who, permissions);
             }
         });
         return list;

@@ -16,7 +16,7 @@ final class RotationTest {
         "access.log, access.log.old",
         "a.1.gz, a.2.gz"
     })
-    void numbersDatesAndSuffixesOfLogsAreRotations(String from, String to) {
+    void addingANumberDateOrSuffixToALogNameIsARotation(String from, String to) {
         assertThat(Rotation.is(Name.of(from), Name.of(to))).isTrue();
     }
 
@@ -30,7 +30,7 @@ final class RotationTest {
         "shop-2026.sql.4711, shop-2026.sql",
         "a.1, b.2"
     })
-    void backupsAndTemporaryNamesAreNot(String from, String to) {
+    void renamesOfBackupAndTemporaryFilesAreNotRotations(String from, String to) {
         assertThat(Rotation.is(Name.of(from), Name.of(to))).isFalse();
     }
 }

@@ -11,7 +11,7 @@ final class AccessListsTest {
     private static final String PAYROLL = "u::rw,u:games:r,g::-,m::r,o::-";
 
     @Test
-    void listsFollowTheNameOfTheGroup() {
+    void aclIsReplicatedAfterTheGroupName() {
         String replicated = AccessLists.parse(PAYROLL).behind("staff");
         assertThat(replicated).isEqualTo("staff," + PAYROLL);
         assertThat(AccessLists.groupIn(replicated)).isEqualTo("staff");
@@ -21,7 +21,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void nameWithCommaIsNoList() {
+    void groupNameWithACommaIsNotParsedAsAnAcl() {
         for (String name : new String[] {"staff", "sales, EMEA", "a,u:games", "a,u:games:q", "a,", ""}) {
             assertThat(AccessLists.groupIn(name)).isEqualTo(name);
             assertThat(AccessLists.in(name).isEmpty()).as(name).isTrue();
@@ -29,9 +29,9 @@ final class AccessListsTest {
     }
 
     @Test
-    void whatCannotBeReadAgainIsNotReplicated() {
+    void aclThatIsTooLongOrAmbiguousIsNotReplicated() {
         assertThat(AccessLists.parse(PAYROLL).behind("a,b"))
-                .as("a group with a comma")
+                .as("the group name contains a comma")
                 .isEqualTo("a,b");
         String many =
                 IntStream.range(0, 30).mapToObj(one -> "u:user" + one + ":r").collect(Collectors.joining(","));
@@ -40,7 +40,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void kernelsFormIsReadAsItIsWritten() {
+    void aclSurvivesARoundTripThroughTheKernelFormat() {
         for (String text : new String[] {"u::rwx,u:10:-,u:5:r,g::rw,g:60:wx,m::rwx,o::x", "u::rw,g::r,m::r,o::-"}) {
             AccessList list = AccessLists.parse(text).access();
             assertThat(AccessList.decode(list.encode())).hasToString(text).isEqualTo(list);
@@ -49,7 +49,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void inLongListsAllWhoAreNamedAreOneWithoutName() {
+    void overlongAclMergesNamedEntriesIntoOneAnonymousEntry() {
         String many = IntStream.range(0, AccessList.RULES_MAX)
                 .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
                 .collect(Collectors.joining(","));
@@ -59,7 +59,7 @@ final class AccessListsTest {
 
     /// Without ACLs, the mode must not grant any user or group more than the list and its mask allowed.
     @Test
-    void nobodyHasMoreWhereThereAreNoLists() {
+    void fallbackModeNeverGrantsMoreThanTheAcl() {
         Map<String, Integer> modes = Map.of(
                 PAYROLL,
                 0600,
@@ -80,7 +80,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void modeSetWithoutTheListLimitsTheList() {
+    void modeChangedOnANodeWithoutAclsIsAppliedToTheAcl() {
         AccessList payroll = AccessLists.parse(PAYROLL).access();
         assertThat(payroll.under(0600)).isEqualTo(payroll);
         assertThat(payroll.under(0700)).hasToString("u::rwx,u:games:r,g::-,m::r,o::-");
@@ -92,7 +92,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void membersOfAGroupThatIsMissingGetNoMore() {
+    void droppingAnUnknownGroupDoesNotGiveItsMembersMoreAccess() {
         AccessList list =
                 AccessLists.parse("u::rw,u:games:r,g::r,g:interns:-,m::r,o::r").access();
         assertThat(list.translated(who -> who.equals("u:games") ? "u:5" : ""))
@@ -102,7 +102,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void whatThisNodeCouldNotSetStaysAgreed() {
+    void aclEntriesThatThisNodeCouldNotSetRemainReplicated() {
         AccessList agreed = AccessLists.parse("u::rw,u:games:r,u:stranger:rw,g::-,m::rw,o::-")
                 .access();
         AccessList left = AccessLists.parse("u::rw,u:games:r,g::-,m::rw,o::-").access();

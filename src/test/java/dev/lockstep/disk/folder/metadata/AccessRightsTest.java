@@ -25,7 +25,7 @@ final class AccessRightsTest {
         "u::rw;g::r;g:11:w;m::rw;o::-,           2, 10 11, 6, false",
         "u::rw;g::r;g:11:rw;m::r;o::rw,          2, 11,    2, false"
     })
-    void firstRuleThatFitsDecides(String rules, int user, String groups, int wanted, boolean isAllowed) {
+    void firstMatchingAclEntryDecidesAccess(String rules, int user, String groups, int wanted, boolean isAllowed) {
         AccessList list = AccessList.parse(List.of(rules.split(";")));
         Set<Integer> member = Set.copyOf(
                 Arrays.stream(groups.split(" ")).map(Integer::valueOf).toList());

@@ -21,7 +21,7 @@ final class RocksIndexStoreTest {
 
     /// Closing the database frees its native memory, so a thread that continued to read would crash the process.
     @Test
-    void whoeverReadsWhileItClosesIsToldSo() throws IOException, InterruptedException {
+    void concurrentReadersGetAnExceptionWhenTheStoreIsClosed() throws IOException, InterruptedException {
         for (int round = 0; round < 20; round++) {
             RocksIndexStore store = RocksIndexStore.open(directory);
             for (int i = 0; i < RECORDS; i++) {
@@ -33,7 +33,7 @@ final class RocksIndexStoreTest {
             for (int reader = 0; reader < READERS; reader++) {
                 readers.add(Thread.ofPlatform().start(() -> {
                     try {
-                        readForEver(store, reading);
+                        readUntilClosed(store, reading);
                     } catch (IllegalStateException closed) {
                         synchronized (ends) {
                             ends.add(closed);
@@ -51,7 +51,7 @@ final class RocksIndexStoreTest {
         }
     }
 
-    private static void readForEver(RocksIndexStore store, CountDownLatch reading) {
+    private static void readUntilClosed(RocksIndexStore store, CountDownLatch reading) {
         while (true) {
             store.scan(new byte[] {1}, (key, _) -> store.get(key) != null);
             store.getAll(List.of(key(1), key(RECORDS - 1)));
