@@ -2,17 +2,17 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The version of an entry: the commit that last changed its content.
+/// The version of an entry, identified by the commit that last changed its content.
 ///
-/// @param logIndex log index of the commit, `>= 0`
-/// @param position index of the change in the commit, `>= 0`
+/// @param logIndex the log index of the commit, `>= 0`
+/// @param position the index of the change within the commit, `>= 0`
 public record Revision(long logIndex, int position) implements Comparable<Revision> {
     /// The base revision of a new entry.
     public static final Revision NONE = new Revision(0, 0);
 
     public Revision {
         if (logIndex < 0 || position < 0) {
-            throw new IllegalArgumentException("not a revision: " + logIndex + "." + position);
+            throw new IllegalArgumentException("not a valid revision: " + logIndex + "." + position);
         }
     }
 
@@ -20,7 +20,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
     public static Revision parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {
-            throw new IllegalArgumentException("not a revision (index.position): " + text);
+            throw new IllegalArgumentException("not a valid revision (expected index.position): " + text);
         }
         return new Revision(Long.parseLong(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));
     }
@@ -36,7 +36,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
         return logIndex + "." + position;
     }
 
-    /// Written by hand for speed, see the package.
+    /// Written by hand because the generated method is slow. The package description explains why.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Revision that && logIndex == that.logIndex && position == that.position;

@@ -29,11 +29,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A folder on Linux. Every operation resolves the parent of its path from the open descriptor by openat2(2),
-/// without leaving the folder or following symlinks; on older kernels, component by component.
+/// A folder on Linux. Every operation uses openat2(2) to resolve the parent of its path from the open descriptor,
+/// without leaving the folder or following symlinks. On older kernels, it resolves one path component at a time.
 ///
-/// Calls block their platform thread, or the carrier of their virtual thread, while the disk works: use a platform
-/// thread for syncs and large copies.
+/// While a call waits for the disk, it blocks its platform thread or the carrier of its virtual thread. Use a
+/// platform thread for syncs and large copies.
 public final class NativeFolderRoot implements FolderRoot {
     private static final int REMOVE_DIRECTORY = 0x200;
     private static final int WORKING_DIRECTORY = -100;
@@ -59,14 +59,14 @@ public final class NativeFolderRoot implements FolderRoot {
         this.disks = MountedDisks.below(location, numbers);
     }
 
-    /// Opens an existing directory. Symlinks in `dir` itself are resolved once, now.
+    /// Opens an existing directory. Symlinks in the path `dir` are resolved only once, during this call.
     ///
     /// @throws FolderException [Errno#NOT_FOUND], [Errno#NOT_DIRECTORY], [Errno#PERMISSION]
     public static NativeFolderRoot open(Path dir) throws FolderException {
         return open(dir, true);
     }
 
-    /// @param isKernelWalking false to use the method for kernels without openat2(2)
+    /// @param isKernelWalking false to force the fallback for kernels without openat2(2)
     static NativeFolderRoot open(Path dir, boolean isKernelWalking) throws FolderException {
         ScratchPool scratches = new ScratchPool();
         Scratch scratch = scratches.take();
@@ -111,7 +111,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// The stamp of the root, with the kernel's device number.
+    /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
+    /// number.
     private Stamp deviceStamp() throws FolderException {
         return within(scratch -> {
             require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
@@ -184,14 +185,17 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// An id of the file system that contains a directory; 0 if it only has a device number.
+    /// Returns the id of the file system that contains a directory, or 0 if that id is merely its device number.
     private long fileSystemId(RelativePath path) throws FolderException {
         return within(scratch -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
             require(place, "open", path);
             try {
                 MemorySegment statfs = scratch.struct();
-                require(NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()), "identify", path);
+                require(
+                        NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()),
+                        "identify file system of",
+                        path);
                 long type = statfs.get(ValueLayout.JAVA_LONG, 0);
                 return type == XFS || type == F2FS ? 0 : statfs.get(ValueLayout.JAVA_LONG, 56);
             } finally {
@@ -294,7 +298,7 @@ public final class NativeFolderRoot implements FolderRoot {
             MemorySegment statfs = scratch.struct();
             require(
                     NativeCalls.call(scratch, SystemCall.FSTATFS, descriptor.held(), statfs.address()),
-                    "measure space of",
+                    "read free space of",
                     RelativePath.ROOT);
             long blockBytes = statfs.get(ValueLayout.JAVA_LONG, 72);
             return new FreeSpace(
@@ -437,7 +441,7 @@ public final class NativeFolderRoot implements FolderRoot {
     public void rename(RelativePath source, FolderRoot to, RelativePath target, RenameMode mode)
             throws FolderException {
         NativeFolderRoot other = nativeRoot(to);
-        // Moving a directory changes its entry `..`, so the directory itself must be writable.
+        // Moving a directory changes its `..` entry, so the moved directory itself must also be writable.
         ClosedDirectories.pass(
                 () -> actOnTwo("rename", SystemCall.RENAMEAT2, source, other, target, mode.flags()),
                 () -> List.of(
@@ -449,7 +453,8 @@ public final class NativeFolderRoot implements FolderRoot {
         other.renamed(target);
     }
 
-    /// The path may lead to another directory now.
+    /// Closes the calling thread's cached descriptors at and below `path`, which may now lead to a different
+    /// directory.
     private void renamed(RelativePath path) {
         OpenDirectories open = kept.get(Thread.currentThread());
         if (open != null) {
@@ -475,7 +480,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// Samba marks ordinary documents as executable, so the first bytes decide.
+    /// Whether the entry is a regular file and not a script or an ELF program. The first bytes of the file
+    /// decide, because Samba marks ordinary documents as executable.
     private boolean isFileButNoProgram(Stamp stamp, RelativePath path) {
         if (stamp.kind() != Kind.FILE || (stamp.mode() & 0111) == 0) {
             return stamp.kind() == Kind.FILE;
@@ -504,7 +510,7 @@ public final class NativeFolderRoot implements FolderRoot {
         if (root instanceof NativeFolderRoot isNative) {
             return isNative;
         }
-        throw new IllegalArgumentException("a root of another sort: " + root);
+        throw new IllegalArgumentException("the target is not a native folder root: " + root);
     }
 
     @Override
@@ -536,9 +542,9 @@ public final class NativeFolderRoot implements FolderRoot {
         T on(Scratch scratch, int place, Stamp stamp) throws FolderException;
     }
 
-    /// Opens an entry of any type without access to its content, and runs an action on it.
+    /// Opens an entry of any type with `O_PATH`, which gives no access to its content, and runs an action on it.
     ///
-    /// @param expected the inode that the path must lead to; null for any
+    /// @param expected the inode that the path must lead to, or null to accept any inode
     <T> T atPlace(String operation, RelativePath path, @Nullable Stamp expected, AtName<T> action)
             throws FolderException {
         return within(scratch -> {
@@ -557,7 +563,10 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// @param result of a call that may lack permission, or support by the file system
+    /// Returns false if a system call failed because permission was denied or the file system does not support
+    /// it. Throws for any other failure.
+    ///
+    /// @param result the result of the system call
     static boolean isAllowed(long result, String operation, Object path) throws FolderException {
         Errno errno = result < 0 ? Errno.of((int) -result) : null;
         if (errno == Errno.PERMISSION || errno == Errno.UNSUPPORTED) {
@@ -621,7 +630,7 @@ public final class NativeFolderRoot implements FolderRoot {
         long on(int parent);
     }
 
-    /// Runs a call with a scratch, and keeps the root open during the call.
+    /// Runs a call with a scratch buffer, and keeps the root open until the call has finished.
     private <T extends @Nullable Object> T within(Call<T> call) throws FolderException {
         descriptor.acquire();
         Scratch scratch = scratches.take();
@@ -663,7 +672,7 @@ public final class NativeFolderRoot implements FolderRoot {
         }));
     }
 
-    /// Opens the parent of `path` and runs `action` there.
+    /// Opens the parent directory of `path`, and runs `action` with its descriptor.
     ///
     /// @return the result of `action`, or the negated errno if the parent cannot be opened
     private long atParent(Scratch scratch, RelativePath path, AtParent action) {
@@ -698,13 +707,13 @@ public final class NativeFolderRoot implements FolderRoot {
 
     private static void requireNamed(RelativePath path) {
         if (path.isRoot()) {
-            throw new IllegalStateException("the root of the folder has no name to act on");
+            throw new IllegalStateException("this operation cannot be applied to the root of the folder");
         }
     }
 
     static void requirePermissionBits(int mode) {
         if ((mode & ~PERMISSION_BITS) != 0) {
-            throw new IllegalArgumentException("not permission bits: 0" + Integer.toOctalString(mode));
+            throw new IllegalArgumentException("invalid permission bits: 0" + Integer.toOctalString(mode));
         }
     }
 
@@ -714,7 +723,8 @@ public final class NativeFolderRoot implements FolderRoot {
             hasZero |= target.at(i) == 0;
         }
         if (target.size() == 0 || target.size() >= Scratch.PATH_BYTES_MAX || hasZero) {
-            throw new IllegalArgumentException("not a symlink target: " + target.size() + " bytes");
+            throw new IllegalArgumentException(
+                    "the symlink target is empty, is too long or has a zero byte: " + target.size() + " bytes");
         }
     }
 }

@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How finely the file system under the tests dates changes.
+/// Tests the measurement of the timestamp resolution, on the file system that holds the test directory.
 final class ClockTickTest {
     @TempDir
     private Path dir;
 
     @Test
-    void changesFurtherApartThanTheTickAreDatedDifferently() throws IOException {
+    void changesMoreThanOneTickApartGetDifferentChangeTimes() throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(dir)) {
             long tickNanos = root.clockTickNanos(RelativePath.ROOT);
             assertThat(tickNanos).isBetween(0L, 2_000_000_000L);
-            assertThat(root.list(RelativePath.ROOT)).as("the probe is gone").isEmpty();
+            assertThat(root.list(RelativePath.ROOT)).as("the probe file is removed").isEmpty();
             try (FileHandle file = root.createExclusive(RelativePath.of("f"), 0600)) {
                 for (int round = 0; round < (tickNanos == 0 ? 1000 : 2); round++) {
                     long before = file.stamp().ctimeNanos();

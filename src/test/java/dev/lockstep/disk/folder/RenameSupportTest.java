@@ -16,7 +16,8 @@ class RenameSupportTest {
     @TempDir
     Path home;
 
-    /// A state directory whose file system refuses to rename existing files in some modes.
+    /// Runs the probe with a state directory whose file system refuses to rename existing files in the given
+    /// modes.
     private RenameSupport supportOf(Errno refusal, Set<RenameMode> refused) throws Exception {
         Path folder = Files.createDirectories(home.resolve("folder"));
         Path state = Files.createDirectories(home.resolve("state"));
@@ -42,15 +43,15 @@ class RenameSupportTest {
         }
     }
 
-    /// As between btrfs subvolumes: only a file that is there shows it.
+    /// Between btrfs subvolumes, a rename fails with a cross-device error only if the source file exists.
     @Test
-    void otherPartOfTheSameMountIsFound() throws Exception {
+    void crossDeviceErrorWithinOneMountIsDetected() throws Exception {
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.values()))).isEqualTo(RenameSupport.OTHER_PART);
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.EXCHANGE))).isEqualTo(RenameSupport.OTHER_PART);
     }
 
     @Test
-    void missingModesAreFound() throws Exception {
+    void unsupportedRenameModesAreDetected() throws Exception {
         assertThat(supportOf(Errno.UNSUPPORTED, Set.of(RenameMode.NO_REPLACE, RenameMode.EXCHANGE)))
                 .isEqualTo(RenameSupport.PLAIN);
         assertThat(supportOf(Errno.UNSUPPORTED, Set.of(RenameMode.EXCHANGE))).isEqualTo(RenameSupport.PLAIN);

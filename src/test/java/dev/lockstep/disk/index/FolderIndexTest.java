@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A record is found by its file, disk name, entry and content after any sequence of writes.
+/// Tests that a record can be found by its inode, name, entry and content after any sequence of writes.
 final class FolderIndexTest {
     private static final int STEPS = 2_000;
     private static final int FEW = 6;
@@ -35,7 +35,7 @@ final class FolderIndexTest {
 
     /// Compares an index that has its records in memory with one that reads them from disk.
     @Test
-    void recordsInMemoryAreThoseOnDisk(@TempDir Path directory) throws IOException {
+    void cachedRecordsMatchTheRecordsOnDisk(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             FolderIndex index = new FolderIndex(store);
             for (int step = 0; step < STEPS; step++) {
@@ -51,7 +51,7 @@ final class FolderIndexTest {
     }
 
     @Test
-    void totalOfBytesIsCountedAfterARunOfTheFirstRelease() {
+    void totalFileSizeIsRecountedAfterTheFirstReleaseUsedTheIndex() {
         MemoryIndexStore store = new MemoryIndexStore();
         FolderIndex index = new FolderIndex(store);
         while (index.fileBytes() == 0) {
@@ -67,7 +67,7 @@ final class FolderIndexTest {
         assertThat(reopened.fileBytes()).isEqualTo(index.fileBytes());
         assertThat(reopened.entries()).isEqualTo(index.entries());
         assertThat(store.get(key))
-                .as("totals that would be outdated after a kill")
+                .as("the stored totals are removed, because a crash would leave them stale")
                 .isNull();
     }
 
@@ -78,7 +78,7 @@ final class FolderIndexTest {
     }
 
     @Test
-    void readingTogetherFindsTheSameRecordsAsOneByOne(@TempDir Path directory) throws IOException {
+    void batchReadsReturnTheSameRecordsAsSingleReads(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             FolderIndex index = new FolderIndex(store);
             List<EntryId> ids =
@@ -135,7 +135,7 @@ final class FolderIndexTest {
                 random.nextBoolean());
     }
 
-    /// The last two are names of one file.
+    /// Returns the inode of a test file. The two highest numbers are hard links to the same file.
     private static Inode inode(int number) {
         return new Inode(0, Math.min(number, FEW - 2), 0, number == FEW - 1 ? 3 : 0);
     }

@@ -23,7 +23,7 @@ final class SpillingMapTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void behavesLikeASortedMap(int seed, @TempDir Path directory) throws IOException {
+    void spillingMapBehavesLikeATreeMap(int seed, @TempDir Path directory) throws IOException {
         Random random = new Random(seed);
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
             Workspace workspace = new Workspace(store);
@@ -33,7 +33,8 @@ final class SpillingMapTest {
             NavigableMap<Inode, Name> expected = new TreeMap<>();
             for (int step = 0; step < 3000; step++) {
                 Inode key = new Inode(random.nextInt(2), random.nextInt(-3, 3), random.nextInt(-2, 2), 0);
-                // Phases of growing and shrinking, so that the map becomes empty and spills again.
+                // The test alternates between growing and shrinking the map, so that the map becomes empty and
+                // spills again.
                 if (random.nextInt(100) < (step / 500 % 2 == 0 ? 70 : 2)) {
                     Name value = Name.of("v" + step);
                     assertThat(map.put(key, value)).isEqualTo(expected.put(key, value));
@@ -54,7 +55,7 @@ final class SpillingMapTest {
     }
 
     @Test
-    void onlyALargeSetUsesTheStoreAndOnlyUntilItIsEmpty() {
+    void setSpillsOnlyWhenLargeAndFreesTheStoreWhenEmpty() {
         MemoryIndexStore store = new MemoryIndexStore();
         SpillingSet<EntryId> set = new Workspace(store).set(Codec.ENTRY, MEMORY_MAX);
         List<EntryId> ids = LongStream.range(0, 1000).mapToObj(EntryId::new).toList();

@@ -22,14 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ServiceNotifierTest {
     private static final short UNIX = 1;
     private static final int DATAGRAM = 2;
-    /// The kernel keeps 10 messages for a socket, or as many as `net.unix.max_dgram_qlen` says: 512 with systemd.
+    /// More messages than the kernel queues for a socket. The limit `net.unix.max_dgram_qlen` is 10 by default,
+    /// and 512 with systemd.
     private static final int MORE_THAN_KEPT = 2000;
 
     @TempDir
     private Path directory;
 
     @Test
-    void linesArriveInOneMessage() throws Throwable {
+    void severalLinesAreSentInOneMessage() throws Throwable {
         try (Manager manager = new Manager(directory.resolve("notify"))) {
             new ServiceNotifier(directory.resolve("notify").toString()).send("READY=1", "STATUS=all is well");
             assertThat(manager.receive()).isEqualTo("READY=1\nSTATUS=all is well");
@@ -37,13 +38,13 @@ class ServiceNotifierTest {
     }
 
     @Test
-    void nobodyNeedListen() {
+    void sendingToAMissingSocketDoesNotThrow() {
         new ServiceNotifier(directory.resolve("missing").toString()).send("READY=1");
         new ServiceNotifier("/" + "long".repeat(100)).send("READY=1");
     }
 
     @Test
-    void managerThatReadsNothingDoesNotBlock() throws Throwable {
+    void sendingDoesNotBlockIfTheServiceManagerStopsReading() throws Throwable {
         try (Manager _ = new Manager(directory.resolve("notify"))) {
             ServiceNotifier notifier =
                     new ServiceNotifier(directory.resolve("notify").toString());
@@ -56,7 +57,8 @@ class ServiceNotifierTest {
         }
     }
 
-    /// The socket of a service manager. The JDK has none for datagrams.
+    /// Simulates the socket of a service manager. It uses native calls, because the JDK has no Unix datagram
+    /// sockets.
     @SuppressWarnings("restricted")
     private static final class Manager implements AutoCloseable {
         private final int descriptor;

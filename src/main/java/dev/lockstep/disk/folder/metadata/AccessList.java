@@ -9,14 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// A POSIX access control list (acl(5)): permissions from 0 to 7 by holder. Holders are `u:` (owner), `u:games` (a
-/// user), `g:` (owning group), `g:staff` (another group), `m:` (mask) and `o:` (others). On disk, users and groups
-/// are identified by id; in the cluster, by name.
+/// A POSIX access control list (ACL, see acl(5)), which maps each holder to permissions from 0 to 7. The holders
+/// are `u:` (the owner), `u:games` (a named user), `g:` (the owning group), `g:staff` (a named group), `m:` (the
+/// mask) and `o:` (others). Users and groups are identified by id on disk, and by name in the cluster.
 public final class AccessList {
     public static final AccessList NONE = new AccessList();
 
-    /// In a longer list, all named users and groups are replaced by one unnamed holder with their common
-    /// permissions.
+    /// The maximum number of entries in a list. In a longer list, all named users and groups are replaced by one
+    /// anonymous holder, which gets the permissions that they all have in common.
     static final int RULES_MAX = 64;
 
     private static final String NAMELESS = "u:-1";
@@ -26,7 +26,7 @@ public final class AccessList {
     private static final String OTHERS = "o:";
     private static final int ALL = 7;
 
-    /// In the kernel's order, see `linux/posix_acl_xattr.h`.
+    /// The kinds of holder, in the order that the kernel requires, see `linux/posix_acl_xattr.h`.
     private static final List<String> KINDS = List.of(OWNER, GROUP, MASK, OTHERS);
 
     private static final List<Integer> TAGS = List.of(1, 4, 16, 32);
@@ -34,7 +34,7 @@ public final class AccessList {
     private static final int HEADER_BYTES = 4;
     private static final int RULE_BYTES = 8;
 
-    /// Not modified after construction.
+    /// The permissions of each holder. The map is not modified once the list has been built.
     private final SortedMap<String, Integer> rules = new TreeMap<>(
             Comparator.comparingInt((String who) -> KINDS.indexOf(kind(who))).thenComparing(Comparator.naturalOrder()));
 
@@ -46,7 +46,7 @@ public final class AccessList {
         return who.length() > OWNER.length();
     }
 
-    /// The list that is equivalent to permission bits.
+    /// Returns the list that is equivalent to the given permission bits.
     public static AccessList of(int mode) {
         AccessList list = new AccessList();
         list.rules.put(OWNER, mode >> 6 & ALL);
@@ -62,8 +62,10 @@ public final class AccessList {
         AccessList list = new AccessList();
         for (String rule : text) {
             int end = rule.lastIndexOf(':');
-            String rights = rule.substring(end);
-            int bits = (rights.contains("r") ? 4 : 0) | (rights.contains("w") ? 2 : 0) | (rights.contains("x") ? 1 : 0);
+            String permissions = rule.substring(end);
+            int bits = (permissions.contains("r") ? 4 : 0)
+                    | (permissions.contains("w") ? 2 : 0)
+                    | (permissions.contains("x") ? 1 : 0);
             list.rules.put(rule.substring(0, end), bits);
         }
         return list;
@@ -72,16 +74,16 @@ public final class AccessList {
     /// The entries as text, such as `u:games:r`.
     List<String> text() {
         return rules.entrySet().stream()
-                .map(rule -> rule.getKey() + ":" + rights(rule.getValue()))
+                .map(rule -> rule.getKey() + ":" + permissions(rule.getValue()))
                 .toList();
     }
 
-    private static String rights(int bits) {
-        String rights = ((bits & 4) == 0 ? "" : "r") + ((bits & 2) == 0 ? "" : "w") + ((bits & 1) == 0 ? "" : "x");
-        return rights.isEmpty() ? "-" : rights;
+    private static String permissions(int bits) {
+        String permissions = ((bits & 4) == 0 ? "" : "r") + ((bits & 2) == 0 ? "" : "w") + ((bits & 1) == 0 ? "" : "x");
+        return permissions.isEmpty() ? "-" : permissions;
     }
 
-    // --- the kernel's form ---
+    // --- binary format of the kernel ---
 
     public static AccessList decode(ByteBuffer attribute) {
         AccessList list = new AccessList();
@@ -90,23 +92,24 @@ public final class AccessList {
         in.position(in.position() + HEADER_BYTES);
         while (in.remaining() >= RULE_BYTES) {
             int tag = in.getShort();
-            int rights = in.getShort();
+            int permissions = in.getShort();
             int id = in.getInt();
             boolean isNamed = !TAGS.contains(tag);
             String who = KINDS.get(TAGS.indexOf(isNamed ? tag / 2 : tag)) + (isNamed ? id : "");
-            list.rules.merge(isNamed && isLong ? NAMELESS : who, rights, (some, others) -> some & others);
+            list.rules.merge(isNamed && isLong ? NAMELESS : who, permissions, (some, others) -> some & others);
         }
         return list;
     }
 
-    /// An empty list is encoded as the header alone, which removes the list.
+    /// Encodes the list for the kernel. An empty list is encoded as only the header, which makes the kernel
+    /// remove the list.
     public ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + rules.size() * RULE_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(VERSION);
-        rules.forEach((who, rights) -> {
+        rules.forEach((who, permissions) -> {
             int tag = TAGS.get(KINDS.indexOf(kind(who)));
-            out.putShort((short) (isNamed(who) ? 2 * tag : tag)).putShort(rights.shortValue());
+            out.putShort((short) (isNamed(who) ? 2 * tag : tag)).putShort(permissions.shortValue());
             out.putInt(isNamed(who) ? Integer.parseInt(who.substring(OWNER.length())) : -1);
         });
         return out.flip();
@@ -123,29 +126,30 @@ public final class AccessList {
         return rules.keySet().stream().filter(AccessList::isNamed).toList();
     }
 
-    private int rights(String who) {
+    private int permissions(String who) {
         return rules.getOrDefault(who, 0);
     }
 
-    /// Whether a user has all requested permissions, see acl(5), "Access check algorithm". All arguments are ids.
+    /// Checks whether a user has all the requested permissions, see "Access check algorithm" in acl(5). Users and
+    /// groups are given as numeric ids.
     ///
-    /// @param groups of the user
-    /// @param owner  of the entry
-    /// @param group  of the entry
+    /// @param groups the groups that the user belongs to
+    /// @param owner the owner of the file
+    /// @param group the group of the file
     public boolean allows(int wanted, int user, Set<Integer> groups, int owner, int group) {
         if (user == owner) {
-            return has(rights(OWNER), wanted);
+            return has(permissions(OWNER), wanted);
         }
-        if (rules.containsKey(MASK) && rights(MASK) == 0) {
-            // Linux then decides by the permission bits alone (acl_permission_check in fs/namei.c).
-            return has(groups.contains(group) ? 0 : rights(OTHERS), wanted);
+        if (rules.containsKey(MASK) && permissions(MASK) == 0) {
+            // With an empty mask, Linux uses only the permission bits (acl_permission_check in fs/namei.c).
+            return has(groups.contains(group) ? 0 : permissions(OTHERS), wanted);
         }
         if (rules.containsKey(NAMELESS)) {
-            // The unnamed holder may be this user.
-            return has(masked(rights(NAMELESS)) & masked(rights(GROUP)) & rights(OTHERS), wanted);
+            // The anonymous holder may include this user, so grant only the permissions that apply in every case.
+            return has(masked(permissions(NAMELESS)) & masked(permissions(GROUP)) & permissions(OTHERS), wanted);
         }
         if (rules.containsKey(OWNER + user)) {
-            return has(masked(rights(OWNER + user)), wanted);
+            return has(masked(permissions(OWNER + user)), wanted);
         }
         List<Integer> asMember = rules.entrySet().stream()
                 .filter(rule -> rule.getKey().startsWith(GROUP))
@@ -154,40 +158,41 @@ public final class AccessList {
                 .map(rule -> masked(rule.getValue()))
                 .toList();
         return asMember.isEmpty()
-                ? has(rights(OTHERS), wanted)
-                : asMember.stream().anyMatch(rights -> has(rights, wanted));
+                ? has(permissions(OTHERS), wanted)
+                : asMember.stream().anyMatch(permissions -> has(permissions, wanted));
     }
 
-    private static boolean has(int rights, int wanted) {
-        return (rights & wanted) == wanted;
+    private static boolean has(int permissions, int wanted) {
+        return (permissions & wanted) == wanted;
     }
 
-    /// Applies the mask, which limits everybody except the owner and the others.
-    private int masked(int rights) {
-        return rights & rules.getOrDefault(MASK, ALL);
+    /// Applies the mask, which limits all holders except the owner and `o:` (others).
+    private int masked(int permissions) {
+        return permissions & rules.getOrDefault(MASK, ALL);
     }
 
-    /// The permission bits of an entry with this list. If it names anybody, the group's bits are the mask.
+    /// Returns the permission bits of a file that has this list. If the list has named users or groups, the group
+    /// bits are the mask.
     public int mode() {
-        int group = named().isEmpty() ? masked(rights(GROUP)) : rights(MASK);
-        return rights(OWNER) << 6 | group << 3 | rights(OTHERS);
+        int group = named().isEmpty() ? masked(permissions(GROUP)) : permissions(MASK);
+        return permissions(OWNER) << 6 | group << 3 | permissions(OTHERS);
     }
 
-    /// Permission bits for file systems without lists. They never grant more than the list does: there, a named
-    /// user may belong to the owning group or to the others.
+    /// Returns the permission bits to use on a file system without ACLs. The bits never grant more than the list
+    /// does, even though a named user counts there as a member of the owning group or as one of the others.
     public int modeAlone() {
-        int group = masked(rights(GROUP));
-        int others = rights(OTHERS);
+        int group = masked(permissions(GROUP));
+        int others = permissions(OTHERS);
         for (String who : named()) {
-            others &= masked(rights(who));
-            group &= who.startsWith(GROUP) ? ALL : masked(rights(who));
+            others &= masked(permissions(who));
+            group &= who.startsWith(GROUP) ? ALL : masked(permissions(who));
         }
-        return rights(OWNER) << 6 | group << 3 | others;
+        return permissions(OWNER) << 6 | group << 3 | others;
     }
 
-    /// Combines this list with a mode that was replicated separately. If the mode differs from [#modeAlone], it
-    /// was set on a node without lists: its bits replace the permissions of the group and the others, and named
-    /// users and groups get at most those of the group.
+    /// Combines this list with a mode that was replicated separately. A mode that differs from [#modeAlone] was
+    /// set on a node without ACLs. In that case, its bits replace the permissions of the group and of others, and
+    /// named users and groups are limited to the permissions of the group.
     public AccessList under(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
@@ -203,49 +208,51 @@ public final class AccessList {
         return list;
     }
 
-    /// The access list of an entry that is created under this default list, see acl(5), "Object creation and
-    /// default ACLs".
+    /// Treats this list as a directory's default ACL, and returns the access ACL of a new entry in that
+    /// directory. See "Object creation and default ACLs" in acl(5).
     ///
-    /// @param mode that the program asks for
+    /// @param mode the mode that the creating program requests
     public AccessList inherited(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
         String group = rules.containsKey(MASK) ? MASK : GROUP;
-        list.rules.put(OWNER, rights(OWNER) & mode >> 6);
-        list.rules.put(group, rights(group) & mode >> 3);
-        list.rules.put(OTHERS, rights(OTHERS) & mode);
+        list.rules.put(OWNER, permissions(OWNER) & mode >> 6);
+        list.rules.put(group, permissions(group) & mode >> 3);
+        list.rules.put(OTHERS, permissions(OTHERS) & mode);
         return list;
     }
 
-    /// Replaces names by ids, or ids by names. Holders without a translation are dropped. If a group is dropped,
-    /// its members may count as others here, so others then get at most the permissions of the group.
+    /// Replaces names with ids, or ids with names. Holders that cannot be translated are dropped. The members of
+    /// a dropped group may count as others on this node, so others are then limited to the permissions of that
+    /// group.
     ///
-    /// @param translation for example from `u:games` to `u:5`; returns an empty text if there is none
+    /// @param translation maps a holder, for example `u:games` to `u:5`; returns an empty string if it cannot
+    ///     translate the holder
     public AccessList translated(UnaryOperator<String> translation) {
         AccessList list = new AccessList();
-        rules.forEach((who, rights) -> {
+        rules.forEach((who, permissions) -> {
             String here = isNamed(who) ? translation.apply(who) : who;
             if (!here.isEmpty()) {
-                list.rules.merge(here, rights, (some, others) -> some & others);
+                list.rules.merge(here, permissions, (some, others) -> some & others);
             } else if (who.startsWith(GROUP)) {
-                list.rules.merge(OTHERS, masked(rights), (some, others) -> some & others);
+                list.rules.merge(OTHERS, masked(permissions), (some, others) -> some & others);
             }
         });
         return list;
     }
 
-    /// Adds the agreed entries that this node could not set.
+    /// Returns this list plus the entries of the replicated list `agreed` that this node was unable to set.
     ///
-    /// @param left the entries that this node has set, by name
+    /// @param left the entries that this node did set, with names instead of ids
     AccessList completed(AccessList agreed, AccessList left) {
         if (isEmpty()) {
             return left.isEmpty() ? agreed : NONE;
         }
         AccessList list = new AccessList();
         list.rules.putAll(rules);
-        agreed.rules.forEach((who, rights) -> {
+        agreed.rules.forEach((who, permissions) -> {
             if (!left.rules.containsKey(who)) {
-                list.rules.putIfAbsent(who, rights);
+                list.rules.putIfAbsent(who, permissions);
             }
         });
         return list;

@@ -8,11 +8,11 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The algorithm of acl(5). The entry is of user 1 and group 10.
+/// Tests the access check algorithm of acl(5). The file belongs to user 1 and group 10.
 final class AccessRightsTest {
     @ParameterizedTest
     @CsvSource({
-        // The first rule that fits decides, also if a later one would give more.
+        // The first matching rule decides, even if a later rule would grant more.
         "u::-;g::rw;o::rw,                       1, 10,    4, false",
         "u::rw;g::-;o::rw,                       2, 10,    4, false",
         "u::rw;g::r;o::-,                        2, 10,    4, true",
@@ -25,7 +25,7 @@ final class AccessRightsTest {
         "u::rw;g::r;g:11:w;m::rw;o::-,           2, 10 11, 6, false",
         "u::rw;g::r;g:11:rw;m::r;o::rw,          2, 11,    2, false"
     })
-    void firstRuleThatFitsDecides(String rules, int user, String groups, int wanted, boolean isAllowed) {
+    void firstMatchingAclEntryDecidesAccess(String rules, int user, String groups, int wanted, boolean isAllowed) {
         AccessList list = AccessList.parse(List.of(rules.split(";")));
         Set<Integer> member = Set.copyOf(
                 Arrays.stream(groups.split(" ")).map(Integer::valueOf).toList());

@@ -12,7 +12,8 @@ import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
-/// A search does not pay for records that were removed elsewhere. Counted by RocksDB, for this thread.
+/// Tests that a scan does not step over removed records outside its prefix. RocksDB's per-thread performance
+/// counters measure the steps.
 final class RemovedRecordsTest {
     private static final int RECORDS = 2000;
 
@@ -20,7 +21,7 @@ final class RemovedRecordsTest {
     private Path home;
 
     @Test
-    void searchStepsOverNoRemovedRecordsOutsideItsPrefix() throws Exception {
+    void prefixScanDoesNotVisitRemovedRecordsOutsideThePrefix() throws Exception {
         try (RocksIndexStore store = RocksIndexStore.open(home.resolve("index"));
                 RocksDB counting = RocksDB.open(home.resolve("other").toString())) {
             for (int i = 0; i < RECORDS; i++) {
