@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The current addresses of members that have a key. The member list keeps the address with which a member
-/// joined; an address that changed later is only in this book. Thread-safe.
+/// The current addresses of the members that have a key. The member list keeps the address with which a member
+/// joined. If the address changes later, only this address book has the new address. Thread-safe.
 public final class AddressBook {
     private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /// @param since chosen by the member; rises with each of its addresses
+    /// @param since the version of the address. The member chooses it, and increases it with each new address
     public record Line(Address address, long since) {}
 
     public Optional<Address> address(StoreId member) {
@@ -25,9 +25,9 @@ public final class AddressBook {
         return Map.copyOf(lines);
     }
 
-    /// Stores the line unless a newer one is known.
+    /// Stores a member's address, unless a newer version is already known.
     ///
-    /// @return whether the book has changed
+    /// @return whether the address book has changed
     public boolean put(StoreId member, Line line) {
         Line before = lines.get(member);
         Line now = lines.merge(member, line, (old, given) -> given.since() >= old.since() ? given : old);
@@ -38,7 +38,7 @@ public final class AddressBook {
         return isChanged;
     }
 
-    /// @param changed called after each change, on the thread that made it; must not block
+    /// @param changed called after each change, on the thread that made the change; must not block
     public void listen(Runnable changed) {
         listeners.add(changed);
     }

@@ -4,7 +4,7 @@ import dev.lockstep.base.model.Bytes;
 
 /// A command that the cluster has agreed on.
 ///
-/// @param logIndex rises with each commit, not always by one
-/// @param term     of the leader that committed it
-/// @param command  as it was proposed
+/// @param logIndex the position in the log, which increases with each commit but not always by one
+/// @param term the term of the leader that committed the command
+/// @param command the command exactly as it was proposed
 public record Commit(long logIndex, long term, Bytes command) {}

@@ -9,33 +9,39 @@ import java.util.concurrent.CompletableFuture;
 /// [ReplicatedState] that it was started with.
 public interface Consensus extends AutoCloseable {
     /// Proposes a command to the leader, which may be this node. The commands of one node enter the log in the
-    /// order proposed, as long as no proposal fails.
+    /// order in which they were proposed, as long as no proposal fails.
     ///
-    /// @param command at most [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX]; a larger one always fails
-    /// @return completes with the log index once the leader has committed and applied the command. A failure
-    ///     leaves open whether the command is in the log: the caller proposes it again
+    /// @param command the command, of at most [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX] bytes; a larger
+    ///     command always fails
+    /// @return a future that completes with the log index once the leader has committed and applied the command.
+    ///     After a failure it is unknown whether the command is in the log, so the caller proposes it again
     CompletableFuture<Long> propose(Bytes command);
 
-    /// The window of the far line that a proposal has to cross now, in bytes; 0 if it crosses none.
+    /// Returns the congestion window, in bytes, of the high-latency link that a proposal currently has to cross.
+    /// Returns 0 if proposals do not cross such a link.
     default int windowBytes() {
         return 0;
     }
 
-    /// @return an index at or above everything committed before the call; fails without a quorum
+    /// @return a future with a log index that covers everything that was committed before the call. It fails if
+    ///     there is no quorum
     CompletableFuture<Long> readIndex();
 
-    /// Takes the next step towards removing the entries up to an applied index from this node's disk, and the snapshots
-    /// from before it. Unlike the other methods, it waits for the disk. One thread calls it, until it returns true.
+    /// Takes the next step towards deleting the log entries up to `logIndex`, and all older snapshots, from this
+    /// node's disk. The index must already be applied. Unlike the other methods, this method blocks on disk I/O.
+    /// One thread calls it repeatedly until it returns true.
     ///
-    /// @return whether they are gone
+    /// @return whether the entries and snapshots have been deleted
     boolean discardUpTo(long logIndex) throws IOException;
 
     ConsensusStatus status();
 
     MemberList members();
 
-    /// @return completes once the change is in force, also on an idle cluster; fails if it is refused, for
-    ///     example while another change is under way. Asking again is safe
+    /// Changes the membership. It is safe to request the same change again.
+    ///
+    /// @return a future that completes once the change has taken effect, even on an idle cluster. It fails if the
+    ///     change is refused, for example while another change is in progress
     CompletableFuture<Void> change(MemberChange change);
 
     /// Asks the current leader to transfer leadership to the given member.

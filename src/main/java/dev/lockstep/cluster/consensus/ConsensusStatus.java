@@ -6,13 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the log, as this node sees it.
 ///
-/// @param role          of this node
-/// @param leader        null if none is known
-/// @param commitIndex   the highest that this node knows
-/// @param appliedIndex  the last log index that was handed to the catalog; during a replay, the catalog is ahead
-/// @param snapshotIndex of the newest snapshot, -1 without one
-/// @param hasQuorum     whether the leader reaches a majority, or a follower has a leader
-/// @param peers         the other members; figures that only a leader has are -1 on other nodes
+/// @param role the Raft role of this node
+/// @param leader the current leader, or null if no leader is known
+/// @param commitIndex the highest commit index that this node knows
+/// @param appliedIndex the last log index that was passed to the catalog. During a replay of the log, the catalog
+///     is ahead of this index
+/// @param snapshotIndex the log index of the newest snapshot, or -1 if there is no snapshot
+/// @param hasQuorum on the leader, whether it reaches a majority; on a follower, whether it has a leader
+/// @param peers the other members. Values that only the leader knows are -1 on other nodes
 public record ConsensusStatus(
         RaftRole role,
         @Nullable NodeId leader,
@@ -33,7 +34,7 @@ public record ConsensusStatus(
         LEARNER
     }
 
-    /// @param matchIndex   the last log index that the peer has confirmed, -1 if unknown
-    /// @param silentMillis since the leader last received a message from the peer, -1 if unknown
+    /// @param matchIndex the last log index that the peer has acknowledged, or -1 if unknown
+    /// @param silentMillis the time since the leader last received a message from the peer, or -1 if unknown
     public record Peer(NodeId node, long matchIndex, long silentMillis) {}
 }

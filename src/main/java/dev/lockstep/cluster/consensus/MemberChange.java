@@ -5,10 +5,10 @@ import dev.lockstep.base.model.StoreId;
 import java.util.List;
 import java.util.Optional;
 
-/// Adds or removes a member, or gives it another role.
+/// A request to add or remove a member, or to change its role.
 ///
 /// @param standing the member's role after the change
-/// @param staying the voters that a removal counts on
+/// @param staying for a removal, the voters that must still be voters when the removal is applied
 public record MemberChange(Member member, Standing standing, List<StoreId> staying) {
     public MemberChange {
         staying = List.copyOf(staying);
@@ -18,31 +18,33 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
         this(member, standing, List.of());
     }
 
-    /// Why the leader refuses the change. It checks that where changes come one at a time: two servers that leave at
-    /// once may each have counted on the other one.
+    /// Returns the reason why the leader must refuse this change, or empty if the change is allowed. The leader
+    /// makes this check because it processes changes one at a time: two servers that leave simultaneously may
+    /// each have relied on the other one remaining.
     ///
-    /// @param servers those of the voters that have the folder
+    /// @param servers the voters that have a copy of the folder
     public Optional<String> obstacle(List<Member> voters, List<Member> servers) {
         if (standing == Standing.GONE && servers.size() == 1 && MemberList.has(servers, member.store())) {
-            return Optional.of(member.node() + " is the only member with the folder: let another server in first");
+            return Optional.of(member.node() + " is the only member with the folder: add another server first");
         }
         boolean isOutdated = MemberList.has(voters, member.store())
                 && !staying.stream().allMatch(store -> MemberList.has(voters, store));
-        return Optional.of("another server has left meanwhile: repeat the command")
+        return Optional.of("another server has left the cluster in the meantime: repeat the command")
                 .filter(_ -> isOutdated);
     }
 
     public enum Standing {
-        /// Receives the log and does not vote. A member that votes already keeps its vote.
+        /// The member receives the log and does not vote. A member that is already a voter keeps its vote.
         LEARNER,
-        /// A learner that does not become a voter by catching up.
+        /// The member is a learner that is not promoted to a voter when it has caught up.
         READER,
-        /// A reader whose changes are replicated. Older builds take it for a [#READER].
+        /// The member is a reader whose changes are replicated. Older versions treat it as a [#READER].
         WRITING_READER,
         VOTER,
-        /// Votes and has no folder. Leads only until a server has all its entries.
+        /// The member votes but has no copy of the folder. It is the leader only until a server has all its log
+        /// entries.
         WITNESS,
-        /// Removed from the cluster.
+        /// The member is removed from the cluster.
         GONE;
 
         public boolean isReader() {

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Members and member changes in the wire format.
+/// Converts members and membership changes to and from the wire format.
 public final class MemberCodec {
     private MemberCodec() {}
 
@@ -33,7 +33,7 @@ public final class MemberCodec {
             return new Member(
                     new NodeId(member.getNode()), new StoreId(member.getStore()), Address.parse(member.getAddress()));
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("not a member: " + malformed.getMessage(), malformed);
+            throw new IOException("malformed member record: " + malformed.getMessage(), malformed);
         }
     }
 

@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The members that a node knows.
+/// The members of the cluster, as one node knows them.
 ///
-/// @param logIndex of the entry that made them the members; negative before any is known
-/// @param learners receive the log and do not vote
-/// @param witness the voter without a folder
-/// @param readers the learners that are not promoted; one of `lockstep up` may later take a free seat as a voter
-/// @param writers those of the readers whose changes are replicated; none that an older build has admitted
+/// @param logIndex the index of the log entry that established this list, or a negative number if no list is
+///     known yet
+/// @param learners the members that receive the log but do not vote
+/// @param witness the voter that has no copy of the folder
+/// @param readers the learners that are not promoted when they have caught up. A reader that joined with
+///     `lockstep up` may later fill a vacant voter position
+/// @param writers the readers whose changes are replicated. Readers that an older version admitted are not
+///     included
 public record MemberList(
         long logIndex,
         List<Member> voters,
@@ -31,7 +34,7 @@ public record MemberList(
         writers = List.copyOf(writers);
     }
 
-    /// The voters that have the folder.
+    /// Returns the voters that have a copy of the folder.
     public List<Member> servers() {
         return voters.stream()
                 .filter(voter -> !witness.equals(Optional.of(voter)))

@@ -8,23 +8,23 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
-/// The key that proves the identity of a node, with a certificate for its public half. The certificate is signed
-/// by the key itself: members trust known keys, not an authority.
+/// The private key that proves the identity of a node, with a certificate for its public key. The certificate is
+/// self-signed, because members trust known keys instead of a certificate authority.
 public record NodeKey(PrivateKey key, X509Certificate certificate) {
     private static final int STORE_BYTES = 16;
 
-    /// The store whose id is derived from this key.
+    /// Returns the store id that is derived from this key.
     public StoreId store() {
         return storeOf(certificate.getPublicKey());
     }
 
-    /// The first 128 bits of the SHA-256 of the public key.
+    /// Derives a store id from a public key. The id is the first 128 bits of the key's SHA-256 digest.
     public static StoreId storeOf(PublicKey key) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
             return new StoreId(HexFormat.of().formatHex(digest, 0, STORE_BYTES));
         } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java runtime has SHA-256", missing);
+            throw new IllegalStateException("this Java runtime does not support SHA-256", missing);
         }
     }
 }

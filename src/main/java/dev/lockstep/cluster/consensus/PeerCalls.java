@@ -10,26 +10,28 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Calls between nodes that do not enter the log, for example to found a cluster or to fetch contents. They use
-/// the same port as the log.
+/// Remote calls between nodes that do not go through the log, for example to found a cluster or to fetch file
+/// contents. They use the same port as the log.
 public interface PeerCalls extends AutoCloseable {
-    /// The end of the reason with which a caller is refused whose key belongs to no member.
+    /// The suffix of the error with which a caller is refused if its key does not belong to a member. Other
+    /// nodes, including older versions, match this text.
     String NO_MEMBER = "is that of no member";
-    /// The call that members exchange at intervals, see `LineSurvey`.
+    /// The name of the call that members exchange periodically. See `LineSurvey`.
     String GREETING = "line.greeting";
 
-    /// Largest request or answer, in bytes.
+    /// The maximum size of a request or an answer, in bytes.
     int MESSAGE_BYTES_MAX = Limits.CALL_BYTES_MAX;
 
     /// The peer to call.
     ///
-    /// @param store   the only store that may answer; empty if any may
-    /// @param address the last known one
+    /// @param store the only store that may answer, or empty if any store may answer
+    /// @param address the last known address of the peer
     record Target(Optional<StoreId> store, Address address) {
-        /// In place of a key that is not known yet. No key has this digest.
+        /// A placeholder for a key that is not known yet. No real key has this digest.
         public static final StoreId ANYBODY = new StoreId("0".repeat(32));
 
-        /// Whoever listens there, with any key. Its answers prove nothing.
+        /// Returns a target that accepts any node at the address, with any key. Its answers are not
+        /// authenticated.
         public static Target anybodyAt(Address address) {
             return new Target(Optional.of(ANYBODY), address);
         }
@@ -43,14 +45,15 @@ public interface PeerCalls extends AutoCloseable {
         }
     }
 
-    /// Calls a peer. Does not block.
+    /// Calls a peer without blocking.
     ///
-    /// @return completes with the answer; fails with an [IOException] if the peer cannot be reached, reports an
-    ///     error or does not answer in time
+    /// @return a future that completes with the answer. It fails with an [IOException] if the peer is
+    ///     unreachable, reports an error or does not answer in time
     CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout);
 
-    /// Like [#call], for calls that carry files and so may take any time on a thin line. Only silence ends such a call:
-    /// no byte of any answer of the peer for `silenceMax`. Calls to a far peer are compressed.
+    /// Like [#call], but for calls that transfer files and may therefore take arbitrarily long on a slow link.
+    /// Such a call times out only if no byte of any answer arrives from the peer for `silenceMax`. Calls to a
+    /// high-latency peer are compressed.
     default CompletableFuture<Bytes> carry(Member peer, String method, Bytes request, Duration silenceMax) {
         return call(Target.of(peer), method, request, silenceMax);
     }
@@ -60,25 +63,26 @@ public interface PeerCalls extends AutoCloseable {
 
     /// The node that made a call.
     ///
-    /// @param store proven by its key; empty in a cluster without keys
-    /// @param host  the IP address from which the call came
+    /// @param store the caller's store, as proved by its key, or empty in a cluster without keys
+    /// @param host the IP address from which the call came
     record Caller(Optional<StoreId> store, String host) {}
 
-    /// The peer's host refuses connections, so its process has ended.
+    /// Thrown when the peer's host refuses the connection, which means that the peer's process has exited.
     final class Ended extends IOException {
         public Ended(String reason, Throwable cause) {
             super(reason, cause);
         }
     }
 
-    /// The peer has not answered in time.
+    /// Thrown when the peer does not answer in time.
     final class Silent extends IOException {
         public Silent(String reason) {
             super(reason);
         }
     }
 
-    /// The caller has no right to make this call. The node that refuses it also logs a warning.
+    /// Thrown when the caller is not permitted to make a call. The node that refuses the call also logs a
+    /// warning.
     final class Refused extends IOException {
         public Refused(String reason) {
             super(reason);

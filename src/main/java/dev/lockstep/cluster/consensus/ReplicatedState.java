@@ -5,19 +5,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/// The state that the log changes. One thread at a time, the applying thread, makes all calls except [#syncPoint]
-/// and [Pin#writeTo].
+/// The state machine to which the log is applied. Unless a method says otherwise, only the applying thread calls
+/// it. Any thread may call [#syncPoint] and [Pin#writeTo].
 public interface ReplicatedState {
-    /// The last log index that took effect, 0 before the first. After a crash it may be lower than before;
-    /// [#apply] then receives the commits above it again.
+    /// Returns the last log index that has taken effect, or 0 before the first entry. After a crash the index may
+    /// be lower than before, and [#apply] then receives the later commits again.
     long appliedIndex();
 
-    /// Applies one commit. Commits arrive in log order and begin after the newest snapshot. After a restart some
-    /// arrive again, and must change nothing. An exception stops the node.
+    /// Applies one commit. Commits arrive in log order, beginning after the newest snapshot. After a restart some
+    /// commits arrive again, and applying them again must change nothing. An exception stops the node.
     void apply(Commit commit);
 
-    /// Whether `command` may enter the log. Called on any thread, both by the node that proposes the command and by
-    /// the leader. Commits may still contain commands for which this is false.
+    /// Returns whether `command` may enter the log. Both the proposing node and the leader call this method, on
+    /// any thread. Commits may still contain commands for which it returns false.
     default boolean isReadable(Bytes command) {
         return true;
     }
@@ -28,7 +28,7 @@ public interface ReplicatedState {
     /// Pins the state at [#appliedIndex()] without copying it.
     Pin pin();
 
-    /// Roughly the size of a snapshot of the current state. Called on any thread.
+    /// Returns the approximate size of a snapshot of the current state. Any thread may call this method.
     default long estimatedSnapshotBytes() {
         return 0;
     }
@@ -38,18 +38,18 @@ public interface ReplicatedState {
     /// @throws IOException if the file is damaged; the state is then unchanged
     void install(Path file, long logIndex) throws IOException;
 
-    /// @return completes once this node has durably stored the effects of all commits up to `logIndex` outside of
-    ///     the log; only then may the log be compacted up to that index
+    /// @return a future that completes once this node has durably stored the effects of all commits up to
+    ///     `logIndex` outside of the log. Only then may the log be compacted up to that index
     CompletableFuture<Void> syncPoint(long logIndex);
 
-    /// Called when the log cannot be written any more. The process must end with a non-zero status.
+    /// Called when the log can no longer be written. The process must exit with a non-zero status.
     void failed(Throwable cause);
 
-    /// The state at one log index; later commits do not change it.
+    /// A view of the state at one log index, which later commits do not change.
     interface Pin extends AutoCloseable {
         long logIndex();
 
-        /// Writes the state to one file, which the caller makes durable. Called on any thread.
+        /// Writes the state to one file, which the caller makes durable. Any thread may call this method.
         void writeTo(Path file) throws IOException;
 
         @Override

@@ -3,15 +3,16 @@ package dev.lockstep.cluster.link;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Congestion control for one direction of one line: how many bytes may be under way. The window is the measured
-/// delivery rate times the round trip and a margin, as in BBR (Cardwell et al., 2016). While the line has room, the
-/// margin makes the window grow with each round trip. On a full line the margin is the length of the router's queue.
+/// Congestion control for one direction of one link, which limits the number of bytes in flight. As in BBR
+/// (Cardwell et al., 2016), the window is the measured delivery rate multiplied by the round-trip time plus a
+/// margin. While the link has spare bandwidth, the margin makes the window grow with each round trip. On a
+/// saturated link, the margin determines the length of the router's queue.
 ///
 /// Thread-safe.
 public final class CongestionWindow {
     static final int BYTES_FIRST = 64 << 10;
     static final int BYTES_MIN = 32 << 10;
-    /// Bounds the memory for one peer.
+    /// The maximum size of the window, which limits the memory that is used for one peer.
     static final int BYTES_MAX = 6 << 20;
 
     private static final int PARTS = 4;
@@ -22,11 +23,12 @@ public final class CongestionWindow {
 
     private final LongSupplier clock;
     private final LongSupplier roundTripNanos;
-    private long underWayBytes;
+    private long inFlightBytes;
     private int flights;
     private long deliveredBytes;
     private long movedNanos;
-    /// The rate is the highest sample of this period and the one before, in bytes a second.
+    /// The highest delivery rate sampled in the current period, in bytes per second. The estimated rate is the
+    /// maximum of this period and the previous one.
     private long highest;
     private long highestBefore;
     private long periodNanos;
@@ -38,22 +40,23 @@ public final class CongestionWindow {
         this.periodNanos = clock.getAsLong();
     }
 
-    /// Bytes that were sent or requested together.
+    /// A batch of bytes that were sent or requested together.
     ///
-    /// @param deliveredBefore the bytes that had arrived when it began
-    /// @param isLimited       whether the window was well used; otherwise a low rate says nothing about the line
+    /// @param deliveredBefore the total number of bytes that had arrived when this flight began
+    /// @param isLimited whether more than half of the window was in use. Otherwise a low rate says nothing about
+    ///     the link
     public record Flight(int bytes, long beganNanos, long deliveredBefore, boolean isLimited) {}
 
-    /// Each flight needs one call of [#end].
+    /// Counts `bytes` as in flight. The caller must call [#end] exactly once for the returned flight.
     public synchronized Flight begin(int bytes) {
         long nowNanos = clock.getAsLong();
-        movedNanos = underWayBytes == 0 ? nowNanos : movedNanos;
-        underWayBytes += bytes;
+        movedNanos = inFlightBytes == 0 ? nowNanos : movedNanos;
+        inFlightBytes += bytes;
         flights++;
-        return new Flight(bytes, nowNanos, deliveredBytes, underWayBytes > bytes() / 2);
+        return new Flight(bytes, nowNanos, deliveredBytes, inFlightBytes > bytes() / 2);
     }
 
-    /// Measures a flight that has crossed the line.
+    /// Updates the estimated rate after a flight has arrived.
     public synchronized void arrived(Flight flight) {
         movedNanos = clock.getAsLong();
         deliveredBytes += flight.bytes();
@@ -68,43 +71,45 @@ public final class CongestionWindow {
         highest = Math.max(highest, sample);
     }
 
-    /// Frees the room of a flight, whether or not it has arrived.
+    /// Stops counting a flight against the window, whether or not it has arrived.
     public synchronized void end(Flight flight) {
-        underWayBytes -= flight.bytes();
+        inFlightBytes -= flight.bytes();
         flights--;
     }
 
-    /// One flight may be larger than the window. A second one may follow it if the pause of a round trip between
-    /// them would waste more than a tenth of the line.
+    /// Returns whether another flight may begin. A single flight may be larger than the window. A second flight
+    /// may follow it if waiting for one round trip between them would waste more than a tenth of the bandwidth.
     public synchronized boolean hasRoom() {
         double roundTripBytes = (double) Math.max(highest, highestBefore) * roundTripNanos.getAsLong() / SECOND;
-        return underWayBytes < bytes() || (flights == 1 && underWayBytes < 10 * roundTripBytes);
+        return inFlightBytes < bytes() || (flights == 1 && inFlightBytes < 10 * roundTripBytes);
     }
 
-    /// The size of the window.
+    /// Returns the current size of the window in bytes.
     public synchronized int bytes() {
         long roundTrip = roundTripNanos.getAsLong();
         double seconds = (double) (roundTrip + Math.max(MARGIN_NANOS, roundTrip / 2)) / SECOND;
         long rate = Math.max(highest, highestBefore);
-        // On the thinnest lines the margin is less than one part.
+        // On the slowest links the margin is smaller than one part, so at least one part is added.
         long fitting = (long) Math.max(rate * seconds, (double) rate * roundTrip / SECOND + PART_BYTES_MIN);
         return Math.clamp(fitting, wasFull ? BYTES_MIN : BYTES_FIRST, BYTES_MAX);
     }
 
-    /// A size for flights with which the line stays busy while one of them is answered.
+    /// Returns a flight size that keeps the link busy while the answer to one flight is on its way back.
     public int partBytes() {
         return Math.clamp(bytes() / PARTS, PART_BYTES_MIN, PART_BYTES_MAX);
     }
 
-    /// In bytes a second; empty until the window has been used well.
+    /// Returns the estimated rate in bytes per second, or empty until a flight has arrived with more than half of
+    /// the window in use.
     public synchronized OptionalLong rate() {
         return wasFull ? OptionalLong.of(Math.max(1, Math.max(highest, highestBefore))) : OptionalLong.empty();
     }
 
-    /// Whether nothing has arrived for much longer than all flights, and a repeated packet, should have taken.
+    /// Returns whether nothing has arrived for much longer than all flights should have taken, even allowing for
+    /// a retransmitted packet.
     public synchronized boolean isStalled() {
-        double dueNanos = (double) underWayBytes * SECOND / rate().orElse(PeerLine.BYTES_PER_SECOND_MIN * 2);
-        return underWayBytes > 0
+        double dueNanos = (double) inFlightBytes * SECOND / rate().orElse(PeerLine.BYTES_PER_SECOND_MIN * 2);
+        return inFlightBytes > 0
                 && clock.getAsLong() - movedNanos > SECOND + 4 * roundTripNanos.getAsLong() + 2 * dueNanos;
     }
 }

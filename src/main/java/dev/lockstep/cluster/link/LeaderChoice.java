@@ -8,35 +8,39 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides where the leader belongs. A commit takes the round trip from the leader to the farthest member of its
-/// nearest majority: the leader's *reach*. Used by one thread.
+/// Decides which server should be the leader. A commit takes one round trip from the leader to the farthest
+/// member of its nearest majority. This time is called the leader's *reach*. Only one thread may use this class.
 ///
-/// Raft elects any up-to-date voter after 0.5 to 1 s of silence; later over far lines (`LeaderPatience`), sooner if a
-/// call finds the leader's process ended (`Succession`). Every 5 s the leader's `LineSurvey` asks this class. It
-/// prefers the server that an administrator has chosen, else one whose doubled reach is more than 5 ms below the
-/// leader's. A server that wins three rounds in a row gets the leadership; a witness or a reader never does.
-
+/// Raft elects any up-to-date voter after 0.5 to 1 s without a heartbeat. The election starts later on
+/// high-latency links (see `LeaderPatience`), and sooner if a call finds that the leader's process has exited
+/// (see `Succession`). Every 5 s, the leader's `LineSurvey` consults this class. It prefers the server that an
+/// administrator has chosen. Otherwise it prefers a server whose doubled reach is more than 5 ms below the reach
+/// of the leader. A server that is preferred in three consecutive rounds gets the leadership. A witness or a
+/// reader never gets it.
 public final class LeaderChoice {
-    /// A change of leader holds up all changes for a moment, so one odd measurement must not cause it.
+    /// The number of consecutive rounds that a server has to win. A change of leader briefly delays all changes,
+    /// so a single outlier must not cause it.
     static final int ROUNDS = 3;
 
     private Optional<NodeId> favourite = Optional.empty();
     private int rounds;
 
-    /// @param voters     how many there are
-    /// @param roundTrips to the other voters that answer
-    /// @return empty if these are no majority
+    /// Returns the round-trip time to the farthest member of the nearest majority.
+    ///
+    /// @param voters the total number of voters
+    /// @param roundTrips the round-trip times to the other voters that respond
+    /// @return empty if the responding voters and this node do not form a majority
     public static Optional<Duration> reach(int voters, Collection<Duration> roundTrips) {
         return Stream.concat(Stream.of(Duration.ZERO), roundTrips.stream().sorted())
                 .skip(voters / 2)
                 .findFirst();
     }
 
-    /// Called by the leader in each round.
+    /// Decides whether to transfer the leadership. The leader calls this method in each round.
     ///
-    /// @param reaches of the servers that answer and are up to date, the leader included
-    /// @param wanted  the leader that an administrator has chosen
-    /// @return the server that is to lead from now on; empty if the leader stays
+    /// @param reaches the reach of each server that responds and is up to date, including the leader
+    /// @param wanted the leader that an administrator has chosen
+    /// @return the server that should become the leader, or empty to keep the current leader
     public Optional<NodeId> next(NodeId leader, NavigableMap<NodeId, Duration> reaches, Optional<NodeId> wanted) {
         Optional<NodeId> best = wanted.filter(one -> one.equals(leader) || reaches.containsKey(one))
                 .or(() -> nearer(leader, reaches))
@@ -46,7 +50,8 @@ public final class LeaderChoice {
         return rounds % ROUNDS == 0 ? best : Optional.empty();
     }
 
-    /// Only a clear gain counts. The first by name wins, so that equally near servers do not take turns.
+    /// Returns a server whose reach is clearly shorter than the leader's. The first such server by name wins, so
+    /// that the leadership does not alternate between equally close servers.
     private static Optional<NodeId> nearer(NodeId leader, NavigableMap<NodeId, Duration> reaches) {
         Duration own = reaches.getOrDefault(leader, Duration.ZERO);
         return reaches.entrySet().stream()

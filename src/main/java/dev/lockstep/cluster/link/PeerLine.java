@@ -8,15 +8,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// The line to one peer, as this node has measured it. A peer is *near* or *far* by its round trip. Bytes for a near
-/// one travel as fast as they can; those for a far one are paced and compressed. Thread-safe.
+/// The network link to one peer, as this node has measured it. Depending on its round-trip time, a peer is *near*
+/// (low-latency) or *far* (high-latency). Data for a near peer is sent as fast as possible. Data for a far peer
+/// is paced and compressed. Thread-safe.
 public final class PeerLine {
-    /// Half of 256 kbit/s, the thinnest line that is supported: two flows may share it.
+    /// The lowest rate that a transfer is assumed to reach. It is half of 256 kbit/s, the slowest supported link,
+    /// because two transfers may share the link.
     public static final long BYTES_PER_SECOND_MIN = 16_000;
 
-    /// The shortest of the last few measurements counts: the others have waited in a queue.
+    /// The number of recent round-trip measurements that are kept. Only the shortest one is used, because the
+    /// others include queueing delay.
     private static final int ROUND_TRIPS_KEPT = 10;
-    /// A new connection with TLS takes three, and then the call takes one.
+    /// The number of round trips that a call may need: three to open a new TLS connection, and one for the call
+    /// itself.
     private static final int ROUND_TRIPS_OF_A_CALL = 4;
     private static final long SLOW_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -50,39 +54,39 @@ public final class PeerLine {
         roundTripNanos = Collections.min(roundTrips);
     }
 
-    /// @return empty until it is measured
+    /// @return the round-trip time, or empty until it has been measured
     public Optional<Duration> roundTrip() {
         long nanos = roundTripNanos;
         return nanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
     }
 
-    /// False until the round trip is measured.
+    /// Returns whether this is a high-latency link. Returns false until the round-trip time has been measured.
     public boolean isFar() {
         return roundTripNanos > nearNanos;
     }
 
-    /// For the contents that this node fetches from the peer.
+    /// Returns the congestion window for the file contents that this node fetches from the peer.
     public CongestionWindow contents() {
         return contents;
     }
 
-    /// For the entries that this node sends to the peer as the leader.
+    /// Returns the congestion window for the log entries that this node, as the leader, sends to the peer.
     public CongestionWindow entries() {
         return entries;
     }
 
-    /// For the proposals that this node sends to the peer as a follower.
+    /// Returns the congestion window for the proposals that this node, as a follower, sends to the peer.
     public CongestionWindow proposals() {
         return proposals;
     }
 
-    /// The time that the peer may take in addition, because it cannot answer before these bytes have reached it.
+    /// Returns the time to add to a timeout, because the peer cannot answer before `bytes` have reached it.
     public Duration allowance(long bytes) {
         return Duration.ofMillis(1000 * bytes / BYTES_PER_SECOND_MIN)
                 .plusNanos(isFar() ? ROUND_TRIPS_OF_A_CALL * roundTripNanos : 0);
     }
 
-    /// Lets other peers be preferred for a while.
+    /// Marks the peer as slow, so that other peers are preferred for the next 30 seconds.
     public void markSlow() {
         slowUntilNanos = clock.getAsLong() + SLOW_NANOS;
     }
@@ -91,7 +95,7 @@ public final class PeerLine {
         return slowUntilNanos - clock.getAsLong() > 0;
     }
 
-    /// Notes that bytes of an answer have arrived.
+    /// Records that bytes of an answer have just arrived from the peer.
     public void answered() {
         answeredNanos = OptionalLong.of(clock.getAsLong());
     }
@@ -101,7 +105,7 @@ public final class PeerLine {
         return last.isPresent() && clock.getAsLong() - last.getAsLong() < time.toNanos();
     }
 
-    /// The rate at which the peer receives contents from this node, by its own report.
+    /// Returns the rate at which the peer receives file contents from this node, as reported by the peer.
     public OptionalLong peersRate() {
         return peersRate;
     }
@@ -110,7 +114,8 @@ public final class PeerLine {
         peersRate = OptionalLong.of(bytesPerSecond);
     }
 
-    /// Whether the peer has answered the last compressed call. Older builds know none.
+    /// Returns whether the peer answered the last compressed call. Older versions do not support compressed
+    /// calls.
     public boolean takesCompressed() {
         return takesCompressed;
     }

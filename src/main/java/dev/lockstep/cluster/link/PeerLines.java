@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// The lines of one node to all its peers. Thread-safe.
+/// The network links from one node to all its peers. Thread-safe.
 public final class PeerLines {
-    /// The longest round trip to a near peer.
+    /// The maximum round-trip time at which a peer still counts as near (low-latency).
     public static final Duration NEAR = Duration.ofMillis(5);
 
     private final LongSupplier clock;
@@ -23,7 +23,7 @@ public final class PeerLines {
     private final RateLimit receiving;
     private volatile OptionalLong lostNanos = OptionalLong.empty();
 
-    /// @param clock monotonic, nanoseconds
+    /// @param clock a monotonic clock in nanoseconds
     public PeerLines(LongSupplier clock, Duration near) {
         this.clock = clock;
         this.near = near;
@@ -39,17 +39,17 @@ public final class PeerLines {
         return byPeer.computeIfAbsent(peer, _ -> new PeerLine(clock, near));
     }
 
-    /// For the contents that this node sends to all far peers together.
+    /// Returns the rate limit for the file contents that this node sends to all high-latency peers combined.
     public RateLimit sending() {
         return sending;
     }
 
-    /// For the contents that this node receives from all far peers together.
+    /// Returns the rate limit for the file contents that this node receives from all high-latency peers combined.
     public RateLimit receiving() {
         return receiving;
     }
 
-    /// Notes that a call with files has ended in silence.
+    /// Records that a call that transfers files has timed out without an answer.
     public void callWasLost() {
         lostNanos = OptionalLong.of(clock.getAsLong());
     }
@@ -59,31 +59,32 @@ public final class PeerLines {
         return last.isPresent() && clock.getAsLong() - last.getAsLong() < time.toNanos();
     }
 
-    /// Orders peers as sources of contents.
+    /// Sorts peers by their suitability as sources of file contents, best first.
     public List<NodeId> bestSourceFirst(Collection<NodeId> peers) {
-        return bestFirst(peers, line -> line.contents().rate());
+        return bestFirst(peers, link -> link.contents().rate());
     }
 
-    /// Orders peers as receivers of contents.
+    /// Sorts peers by their suitability as receivers of file contents, best first.
     public List<NodeId> bestReceiverFirst(Collection<NodeId> peers) {
         return bestFirst(peers, PeerLine::peersRate);
     }
 
-    /// Those that were slow lately come last. Near ones come first, in the given order; far ones by their rate. An
-    /// unknown rate counts as the best, so that it gets measured.
+    /// Sorts peers, best first. Low-latency peers come first, in the given order, followed by high-latency peers
+    /// in descending order of their rate. Peers that were recently slow come last. An unknown rate counts as the
+    /// highest, so that it gets measured.
     private List<NodeId> bestFirst(Collection<NodeId> peers, Function<PeerLine, OptionalLong> rate) {
         record Merit(NodeId peer, boolean isSlow, boolean isFar, long rate, Duration roundTrip) {}
         return peers.stream()
                 .map(peer -> {
-                    PeerLine line = to(peer);
-                    return line.isFar()
+                    PeerLine link = to(peer);
+                    return link.isFar()
                             ? new Merit(
                                     peer,
-                                    line.isSlow(),
+                                    link.isSlow(),
                                     true,
-                                    rate.apply(line).orElse(Long.MAX_VALUE),
-                                    line.roundTrip().orElseThrow())
-                            : new Merit(peer, line.isSlow(), false, 0, Duration.ZERO);
+                                    rate.apply(link).orElse(Long.MAX_VALUE),
+                                    link.roundTrip().orElseThrow())
+                            : new Merit(peer, link.isSlow(), false, 0, Duration.ZERO);
                 })
                 .sorted(Comparator.comparing(Merit::isSlow)
                         .thenComparing(Merit::isFar)
@@ -93,10 +94,11 @@ public final class PeerLines {
                 .toList();
     }
 
-    /// Whether it pays to leave a source for another one that has the content, too.
+    /// Returns whether it is worth switching a download from the source `current` to the source `other`, which
+    /// also has the content.
     ///
-    /// @param isLate whether the current source has let this node wait for a second
-    /// @param isLarge whether so much is left that a higher rate makes up for the bytes under way
+    /// @param isLate whether the current source has kept this node waiting for a second
+    /// @param isLarge whether so many bytes remain that a higher rate makes up for abandoning the bytes in flight
     public boolean isBetterSource(NodeId other, NodeId current, boolean isLate, boolean isLarge) {
         PeerLine to = to(other);
         PeerLine from = to(current);

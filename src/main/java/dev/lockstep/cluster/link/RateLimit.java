@@ -3,8 +3,8 @@ package dev.lockstep.cluster.link;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// A token bucket without a burst, for the contents that travel in one direction. Thread-safe.
-
+/// A token bucket without a burst allowance, which limits the rate of file contents in one direction.
+/// Thread-safe.
 public final class RateLimit {
     private final LongSupplier clock;
     private long bytesPerSecond;
@@ -14,7 +14,7 @@ public final class RateLimit {
         this.clock = clock;
     }
 
-    /// @param rate in bytes a second; 0 for no limit
+    /// @param rate the limit in bytes per second, or 0 for no limit
     public synchronized void set(long rate) {
         if (rate != bytesPerSecond) {
             bytesPerSecond = rate;
@@ -26,9 +26,9 @@ public final class RateLimit {
         return bytesPerSecond > 0;
     }
 
-    /// Counts the bytes.
+    /// Counts `bytes` against the limit.
     ///
-    /// @return how long they have to wait
+    /// @return how long the caller has to wait before it transfers these bytes
     public synchronized Duration take(int bytes) {
         if (bytesPerSecond == 0) {
             return Duration.ZERO;

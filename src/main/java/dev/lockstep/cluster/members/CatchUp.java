@@ -7,41 +7,45 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Finds out when this node has every entry that the cluster had committed when it started. Until then the node
-/// is not in sync. It is ready only when the files of these entries are in its folder, too.
+/// Detects when this node has applied every log entry that the cluster had committed at the time the node
+/// started. Until then, the node is not in sync. The node is ready only when the files of these entries have also
+/// been written to its folder.
 public final class CatchUp {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(20);
-    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final Consensus consensus;
     private final LongSupplier handledIndex;
     private final Runnable whenDone;
     private volatile boolean isDone;
-    /// -1 until the leader has answered.
+    /// The commit index that this node has to reach, or -1 until the leader has reported it.
     private volatile long logIndex = -1;
 
-    /// @param handledIndex log index up to which the folder has processed commits
-    /// @param whenDone     called once, by [#round()]
+    /// @param handledIndex supplies the log index up to which the folder has processed commits
+    /// @param whenDone called once by [#round()], when the node has caught up
     public CatchUp(Consensus consensus, LongSupplier handledIndex, Runnable whenDone) {
         this.consensus = consensus;
         this.handledIndex = handledIndex;
         this.whenDone = whenDone;
     }
 
-    /// Whether the node has caught up since it started; it may lag behind again.
+    /// Returns whether the node has caught up since it started. The result remains true if the node lags again
+    /// later.
     public boolean isDone() {
         return isDone;
     }
 
-    /// The commit index at the start; empty until [#isDone()].
+    /// Returns the commit index that the leader reported after this node started, or empty until [#isDone()] is
+    /// true.
     public OptionalLong logIndex() {
         return isDone ? OptionalLong.of(logIndex) : OptionalLong.empty();
     }
 
-    /// Asks the leader for the commit index until it answers, then checks whether the folder has reached it.
+    /// Asks the leader for the commit index until the leader answers, and then checks whether the folder has
+    /// reached that index.
     ///
-    /// @return the pause before the next round; empty once the node has caught up
+    /// @return the pause before the next round, or empty once the node has caught up
     public Optional<Duration> round() throws InterruptedException {
         if (logIndex < 0) {
             Optional<Long> answer = Futures.tryAwait(consensus.readIndex(), ANSWER_TIMEOUT);
@@ -51,15 +55,16 @@ public final class CatchUp {
             logIndex = answer.get();
         }
         if (!has(logIndex)) {
-            return Optional.of(LOOK);
+            return Optional.of(POLL_INTERVAL);
         }
         whenDone.run();
         isDone = true;
         return Optional.empty();
     }
 
-    /// The log must have an entry as well: index 0 changes nothing in a catalog, and a member with an empty log
-    /// cannot elect a leader.
+    /// Returns whether both the log and the folder have reached `logIndex`. The log is checked separately,
+    /// because the entry at index 0 does not change the catalog, and a member with an empty log cannot elect a
+    /// leader.
     private boolean has(long logIndex) {
         return consensus.status().appliedIndex() >= logIndex && handledIndex.getAsLong() >= logIndex;
     }

@@ -11,15 +11,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Decides whether a voter can leave without taking away the majority, or the last copy of a content. Pure.
+/// Decides whether a voter can leave the cluster without the loss of the quorum or of the last copy of any file
+/// content. The decision has no side effects.
 ///
-/// A [RemovalRun] asks the servers that stay to count and copy contents as if the voter had left (`Redundancy`).
-/// Without `--force` it refuses if no majority of the remaining voters answers, if only the voter holds a content, or
-/// if the count is incomplete. Readers leave unchecked.
+/// A [RemovalRun] asks the remaining servers to count and copy file contents as if the voter had already left
+/// (see `Redundancy`). Without `--force`, the removal is refused if no majority of the remaining voters responds,
+/// if the leaving voter has the only copy of a content, or if the count is incomplete. Readers are removed
+/// without this check.
 ///
-/// @param logIndex  the commit index when the removal was ordered
-/// @param answering the voters that answer
-/// @param holdings  of the servers that stay and answer; those of older builds are missing
+/// @param logIndex the commit index at the time the removal was requested
+/// @param answering the voters that respond
+/// @param holdings the counts of the remaining servers that respond, except for servers whose version is too old
+///     to count
 public record Departure(
         MemberList members, Member leaving, long logIndex, Set<NodeId> answering, Map<NodeId, Holdings> holdings) {
 
@@ -28,22 +31,23 @@ public record Departure(
         holdings = Map.copyOf(holdings);
     }
 
-    /// Asks the other members. Calls block.
+    /// Queries the other members. The methods block.
     public interface Survey {
         Set<NodeId> answering(List<NodeId> voters);
 
-        /// Also lets the server copy the contents that would have too few holders.
+        /// Asks `server` which file contents it lacks if `leaving` is no longer counted. The request also makes
+        /// the server copy the contents that would have too few copies.
         ///
-        /// @return empty if the server is of a build that does not count
+        /// @return empty if the server runs a version that does not support this count
         Optional<Holdings> without(NodeId leaving, NodeId server) throws InterruptedException;
     }
 
-    /// The contents that a server lacks, counted as if the voter had left.
+    /// The file contents that a server lacks, counted as if the leaving voter had already left.
     ///
-    /// @param logIndex the count covers the commits up to here
-    /// @param few      contents with too few holders
-    /// @param last     contents of which the voter has, or may have, the last copy
-    /// @param lastFiles some of their files
+    /// @param logIndex the last log index that the count covers
+    /// @param few the number of contents that would have too few copies
+    /// @param last the number of contents of which the leaving voter has, or may have, the last copy
+    /// @param lastFiles the names of some of the files that are counted in `last`
     public record Holdings(long logIndex, long few, long last, List<String> lastFiles) {
         public static final Holdings UNKNOWN = new Holdings(-1, 0, 0, List.of());
 
@@ -52,7 +56,7 @@ public record Departure(
         }
     }
 
-    /// Asks the members once.
+    /// Queries the members once, and returns their answers.
     public static Departure survey(MemberList members, Member leaving, long logIndex, Survey survey)
             throws InterruptedException {
         Set<NodeId> answering =
@@ -66,18 +70,20 @@ public record Departure(
         return new Departure(members, leaving, logIndex, answering, holdings);
     }
 
-    /// Whether the servers are still counting or copying, so that waiting helps.
+    /// Returns whether the servers are still counting or copying file contents, in which case it is worth
+    /// waiting.
     public boolean isPreparing() {
         return majority().isEmpty()
                 && (!isCounted() || holdings.values().stream().anyMatch(one -> one.few() > 0));
     }
 
-    /// Whether [#losses] can name all files.
+    /// Returns whether all servers have finished counting, so that [#losses] covers all files.
     public boolean isCounted() {
         return uncounted().isEmpty();
     }
 
-    /// The losses if the voter leaves now, each as a clause for people; none if it can leave.
+    /// Describes what would be lost if the voter left now, with one human-readable clause for each loss. The list
+    /// is empty if the voter can leave safely.
     public List<String> losses() {
         List<String> losses = new ArrayList<>(majority().stream().toList());
         holdings.values().stream()
@@ -88,7 +94,8 @@ public record Departure(
                 .ifPresent(losses::add);
         if (losses.isEmpty() && !isCounted()) {
             losses.add(
-                    String.join(", ", uncounted()) + " cannot say yet which files only " + leaving.node() + " holds");
+                    String.join(", ", uncounted()) + " cannot report yet which files are stored only on "
+                            + leaving.node());
         }
         return losses;
     }
@@ -102,13 +109,14 @@ public record Departure(
                 .filter(one -> !one.equals(leaving))
                 .map(Member::node)
                 .toList();
-        List<String> silent = staying.stream()
+        List<String> unreachable = staying.stream()
                 .filter(one -> !answering.contains(one))
                 .map(NodeId::value)
                 .toList();
-        return staying.size() - silent.size() > staying.size() / 2
+        return staying.size() - unreachable.size() > staying.size() / 2
                 ? Optional.empty()
-                : Optional.of("no change can be agreed until " + String.join(" or ", silent) + " answers again");
+                : Optional.of("no change can be committed until " + String.join(" or ", unreachable)
+                        + " answers again");
     }
 
     private List<String> uncounted() {
@@ -121,7 +129,7 @@ public record Departure(
 
     private String lastCopies(Holdings most) {
         long more = most.last() - most.lastFiles().size();
-        return "no other server that answers holds " + String.join(", ", most.lastFiles())
+        return "no other reachable server has a copy of " + String.join(", ", most.lastFiles())
                 + (more > 0 ? " and " + more + " more" : "");
     }
 }

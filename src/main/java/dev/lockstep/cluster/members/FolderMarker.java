@@ -27,17 +27,17 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Records which node a folder belongs to. The text is in an extended attribute of the directory, which usual
-/// tools leave alone. On file systems without such attributes it is in the file [#NAME], or in `marker` if [#NAME]
-/// is a directory.
+/// The marker that records which node a folder belongs to. Its text is stored in an extended attribute of the
+/// directory, which common tools do not touch. On file systems without extended attributes, the text is stored in
+/// the file [#NAME], or in the file `marker` inside [#NAME] if that is a directory.
 ///
-/// A marker file was written by an administrator or an older build, so it takes precedence over the attribute. The
-/// next start moves its text into the attribute.
+/// A marker file takes precedence over the attribute, because an administrator or an older version wrote it. The
+/// next start of the node moves its text into the attribute.
 ///
-/// @param cluster of the folder
-/// @param node    that the folder belongs to
-/// @param store   id of the state directory that belongs to the folder
-/// @param state   path of that directory; empty if an older build wrote the marker
+/// @param cluster the id of the cluster that replicates the folder
+/// @param node the node that the folder belongs to
+/// @param store the id of the state directory that belongs to the folder
+/// @param state the path of that state directory, or empty if an older version wrote the marker
 public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Path> state) {
     public static final String NAME = ".lockstep";
     static final String FILE = "marker";
@@ -50,7 +50,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return Files.isDirectory(hidden, LinkOption.NOFOLLOW_LINKS) ? hidden.resolve(FILE) : hidden;
     }
 
-    /// Whether a directory belongs to a node.
+    /// Returns whether a directory has a marker, which means that it is the folder of a node.
     public static boolean isIn(Path folder) {
         Path file = file(folder);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && (file.endsWith(NAME) || !holdsStates(folder))) {
@@ -63,14 +63,15 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Whether a folder's directory [#NAME] contains state directories of nodes.
+    /// Returns whether the directory [#NAME] inside a folder contains state directories of nodes.
     public static boolean holdsStates(Path folder) {
         String[] names = folder.resolve(NAME).toFile().list();
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
     }
 
-    /// Whether a state directory belongs to another node than a folder's marker names. The stores are not compared,
-    /// because they differ while a key is renewed. False if either cannot be read: the node's start reports that.
+    /// Returns whether the state directory belongs to a different node than the one that the folder's marker
+    /// names. The store ids are not compared, because they differ during a key rotation. Returns false if the
+    /// marker or the identity cannot be read, because the node reports that error when it starts.
     public static boolean isOfAnotherNode(Path folder, Path state) {
         try {
             FolderMarker marker = read(folder).orElse(null);
@@ -84,7 +85,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Whether two folders belong to the same cluster.
+    /// Returns whether two folders belong to the same cluster.
     public static boolean isSameCluster(Path one, Path other) throws IOException {
         Optional<UUID> cluster = read(one).map(FolderMarker::cluster);
         return cluster.isPresent() && cluster.equals(read(other).map(FolderMarker::cluster));
@@ -120,18 +121,20 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
     }
 
     private static IOException damaged(Path folder) {
-        return new IOException("the marker of the folder " + folder + " is damaged: if the folder is the right one,"
-                + " remove the marker and start again, which tells how to go on: " + removal(folder));
+        return new IOException("the marker of the folder " + folder + " is damaged; if this is the correct folder,"
+                + " remove the marker, and start the node again for further instructions. To remove the marker, run: "
+                + removal(folder));
     }
 
-    /// Whether an open folder has a marker, and no attribute of another store.
+    /// Returns whether an open folder has a marker. An extended attribute that names another store does not
+    /// count.
     boolean isOn(FolderRoot folder) throws FolderException {
         Bytes text = folder.marker();
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
         return text == null ? folder.isMarked() : found.find() && found.group(3).equals(store.value());
     }
 
-    /// Whether the folder's state directory still exists.
+    /// Returns whether the state directory that this marker names still exists.
     public boolean hasState() throws IOException {
         return state.isPresent()
                 && Identity.read(state.get())
@@ -139,7 +142,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                         .isPresent();
     }
 
-    /// Durable on return. Keeps a copy in the state directory, so that an administrator can restore the marker.
+    /// Writes this marker durably. Also writes a copy to the state directory, from which an administrator can
+    /// restore the marker.
     void write(DurableFiles files, Path folder, Path state) throws IOException {
         files.write(copy(state), text());
         try (NativeFolderRoot root = NativeFolderRoot.open(folder);
@@ -148,7 +152,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Durable on return. The file of an older build is removed only when the attribute is durable.
+    /// Writes this marker durably. A marker file from an older version is removed only after the extended
+    /// attribute is durable.
     void write(FolderRoot folder, FolderRoot state) throws IOException {
         try {
             folder.setMarker(text());
@@ -169,7 +174,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return isDirectory ? FolderRoot.HIDDEN.child(Name.of(FILE)) : FolderRoot.HIDDEN;
     }
 
-    /// Stages the file and renames it, so that it appears whole.
+    /// Writes the marker as a file. The file is staged and then renamed, so that it appears atomically.
     private void writeFile(FolderRoot folder, FolderRoot state) throws IOException {
         RelativePath file = file(folder);
         FolderRoot from = file.depth() == 1 ? state : folder;
@@ -217,7 +222,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// The shell command that removes a folder's marker.
+    /// Returns the shell command that removes a folder's marker.
     public static String removal(Path folder) {
         Path file = file(folder);
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
@@ -225,8 +230,9 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                 : "setfattr -x user.lockstep " + folder;
     }
 
-    /// The shell commands that restore a lost marker as a file; the next start moves it into the attribute.
-    /// Without staged files in the state directory, they are in the folder.
+    /// Returns the shell commands that restore a lost marker as a file. The next start of the node moves the
+    /// marker into the extended attribute. If the state directory has no `staged` directory, the staged files are
+    /// kept inside the folder, so the commands create [#NAME] as a directory.
     static String wayBack(Path folder, Path state) {
         Path hidden = folder.resolve(NAME);
         return Files.isDirectory(state.resolve("staged"))
@@ -234,7 +240,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                 : makeDirectory(hidden, state);
     }
 
-    /// The shell commands that move staged and historic files into a folder that is on another file system now.
+    /// Returns the shell commands that move the staged files and the history from the state directory into the
+    /// folder. This is necessary after the folder has moved to another file system.
     public static String moveIn(Path folder, Path state) {
         Path hidden = folder.resolve(NAME);
         return "rm -f " + hidden + " && " + makeDirectory(hidden, state) + " && mv " + state.resolve("staged") + " "

@@ -20,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Knows which formats of the log's commands all members can read. A command in any other format would stop the
-/// members that cannot read it, so ask [#mayPropose] before each proposal that needs more than format 1.
+/// Tracks which formats of log commands all members can read. A command in any other format would stop the
+/// members that cannot read it, so call [#mayPropose] before each proposal that needs more than format 1.
 ///
-/// Members report their format at least every 15 seconds. One that returns to an older version is therefore known
-/// soon; a command that was proposed before stops it with a line that names the remedy. Thread-safe.
+/// Members report their format at least every 15 seconds, so a downgrade of a member is noticed soon. If a
+/// command in a newer format was proposed before that, the downgraded member exits with a message that explains
+/// the remedy. Thread-safe.
 public final class Formats {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
 
@@ -38,12 +39,16 @@ public final class Formats {
         reported(self.store(), CommandCodec.FORMAT);
     }
 
-    /// @param format the newest one that the member reads; 0 if it does not say so, as the first versions
+    /// Records the format that a member has reported.
+    ///
+    /// @param format the newest format that the member can read, or 0 if its version is too old to report a
+    ///     format
     public void reported(StoreId member, int format) {
         reported.put(member, Math.max(1, format));
     }
 
-    /// Asks the members that are not known to read the newest format, so that no report has to be waited for. Blocks.
+    /// Queries the members that are not known to support the newest format, so that the caller does not have to
+    /// wait for their next report. This method blocks.
     void ask(PeerQuestions questions) throws InterruptedException {
         Map<Member, CompletableFuture<Bytes>> asked = new LinkedHashMap<>();
         behind().forEach(member ->
@@ -55,30 +60,33 @@ public final class Formats {
                         one.getKey().store(),
                         Messages.decode(Wire.NodeReport.parser(), report).getReadsFormat());
             } catch (IOException silent) {
-                // Its format stays unknown.
+                // The member did not respond, so its format remains unknown.
             }
         }
     }
 
-    /// Whether every member, learners included, can read this format. Takes microseconds and no call.
+    /// Returns whether every member, including the learners, can read this format. The check makes no remote call
+    /// and takes microseconds.
     ///
-    /// A member without a report since the start of this node counts as able to read the formats in the log.
+    /// A member that has not reported since this node started is assumed to support the formats that are already
+    /// in the log.
     public boolean mayPropose(int format) {
         return format == 1 || readByAll(inLog()) >= format;
     }
 
-    /// Encodes a proposal so that every member can read it: without its marks if need be.
+    /// Encodes a proposal so that every member can read it. The marks of the proposal are omitted if a member
+    /// does not support them.
     public Bytes encode(Proposal proposal) {
         return CommandCodec.encode(
                 new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));
     }
 
-    /// The most changes in a proposal that every member can read.
+    /// Returns the maximum number of changes in one proposal that every member can read.
     public int changesMax() {
         return CommandCodec.changesMax(readByAll(inLog()));
     }
 
-    /// The members that hold back the newest format, readers excepted.
+    /// Returns the members, except for readers, that are not known to support the newest format.
     public List<Member> behind() {
         MemberList now = members.get();
         return now.all().stream()
@@ -87,15 +95,16 @@ public final class Formats {
                 .toList();
     }
 
-    /// The members that have reported an older format than this one.
+    /// Returns the members that have reported a format older than `format`.
     List<Member> olderThan(int format) {
         return members.get().all().stream()
                 .filter(member -> reported.getOrDefault(member.store(), format) < format)
                 .toList();
     }
 
-    /// The format that a new member must be able to read: the log has such commands, or any member may propose one.
-    /// Later formats than [CommandCodec#MANY_CHANGES] are only proposed when a feature needs them.
+    /// Returns the format that a new member must be able to read, because the log contains such commands or
+    /// because any member may propose one. Formats newer than [CommandCodec#MANY_CHANGES] are proposed only when
+    /// a feature needs them.
     int required() {
         return Math.max(inLog(), Math.min(CommandCodec.MANY_CHANGES, readByAll(CommandCodec.FORMAT)));
     }
@@ -104,10 +113,12 @@ public final class Formats {
         return catalog.read(Catalog.View::format);
     }
 
-    /// @param unknown the format of members that have not reported
+    /// Returns the newest format that all members can read.
+    ///
+    /// @param unknown the format to assume for members that have not reported
     private int readByAll(int unknown) {
         MemberList now = members.get();
-        // A reader may be off for weeks, and holds nothing back meanwhile.
+        // A reader may be offline for weeks, so a reader that has not reported must not block a newer format.
         return now.all().stream()
                 .filter(member ->
                         reported.containsKey(member.store()) || !now.readers().contains(member))

@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Answers peers that ask who this node is, found a cluster with it, or want to become members. Thread-safe.
+/// Answers peers that ask for this node's identity, that want to found a cluster with this node, or that want to
+/// become members. Thread-safe.
 public final class FoundingAnswers implements PeerCalls.Service {
     public static final String PREFIX = "found.";
     public static final String WHO = PREFIX + "who";
@@ -27,7 +28,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
     interface MemberView {
         List<Member> list();
 
-        /// Former stores of `node`, which an administrator replaced.
+        /// Returns the ids of the former stores of `node`, which an administrator has replaced.
         Set<StoreId> lostStores(NodeId node);
     }
 
@@ -52,7 +53,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
         };
     }
 
-    /// The request for a peer's [PeerHello].
+    /// Encodes the request that asks a peer for its [PeerHello].
     public static Bytes question(NodeId node, StoreId store) {
         return Bytes.utf8(node + " " + store);
     }
@@ -60,7 +61,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
     private PeerHello introduce(String question) throws IOException {
         String[] words = question.split(" ");
         if (words.length != 2) {
-            throw new IOException("not a question: " + question);
+            throw new IOException("malformed identity request: " + question);
         }
         MemberView view = cluster;
         Optional<Identity> mine = own.identity();

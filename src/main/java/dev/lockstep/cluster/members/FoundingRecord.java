@@ -11,17 +11,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// A proposal to found a cluster of these stores. It is in force once each of them has stored it.
+/// A proposal to found a cluster that consists of the given members. The record takes effect once every member
+/// has stored it.
 ///
-/// @param attempt number of the record among those of its author, the first member
-/// @param members not empty
+/// @param attempt the sequence number of this record among the records of its author, which is the first member
+/// @param members the founding members; must not be empty
 public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
     private static final String ATTEMPT = "attempt ";
 
     public FoundingRecord {
         members = List.copyOf(members);
         if (members.isEmpty()) {
-            throw new IllegalArgumentException("a founding record without members");
+            throw new IllegalArgumentException("a founding record must have at least one member");
         }
     }
 
@@ -39,7 +40,7 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
                     .orElse(1);
             return new FoundingRecord(Identity.cluster(text), attempt, Identity.members(text));
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("not a founding record: " + malformed.getMessage(), malformed);
+            throw new IOException("malformed founding record: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -53,7 +54,8 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return new Peers(addresses);
     }
 
-    /// Whether this record replaces `other`, an earlier one of the same author.
+    /// Returns whether this record replaces `other`, which is the case if `other` is an earlier record of the
+    /// same author.
     boolean isNewerThan(FoundingRecord other) {
         return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
     }

@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/// The identity of a store: its cluster and the members that founded it.
+/// The identity of a store (a node's state directory): the cluster that it belongs to, and the members that
+/// founded that cluster.
 ///
-/// @param members      the founding members; for a store that joined later, the other members at that time
-/// @param replacements number of stores that the node lost before this one
+/// @param members the founding members or, if this store joined later, the other members at the time it joined
+/// @param replacements the number of earlier stores that this node has lost
 public record Identity(UUID cluster, Member self, List<Member> members, int replacements) {
     public static final String FILE = "identity";
 
@@ -33,10 +34,10 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         return !members.contains(self);
     }
 
-    /// The incarnation of a start of this store. It is higher than those of the replaced stores, whose operations
-    /// the cluster remembers.
+    /// Returns the incarnation number for a start of this store. The number is higher than all incarnations of
+    /// the stores that this store replaced, because the cluster still remembers their operations.
     ///
-    /// @param start number of this start, from 1 on
+    /// @param start the sequence number of this start, beginning at 1
     public long incarnation(long start) {
         return ((long) replacements << Integer.SIZE) + start;
     }
@@ -61,14 +62,14 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 return uuid(line.substring("cluster ".length()));
             }
         }
-        throw new IOException("no cluster is named");
+        throw new IOException("the record does not contain a cluster id");
     }
 
     private static UUID uuid(String text) throws IOException {
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("not a cluster: " + text, malformed);
+            throw new IOException("malformed cluster id: " + text, malformed);
         }
     }
 
@@ -80,7 +81,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 try {
                     members.add(new Member(new NodeId(words[1]), new StoreId(words[2]), Address.parse(words[3])));
                 } catch (IllegalArgumentException malformed) {
-                    throw new IOException("not a member: " + line, malformed);
+                    throw new IOException("malformed member record: " + line, malformed);
                 }
             }
         }
@@ -93,28 +94,30 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         CheckedFile.write(files, state, FILE, text);
     }
 
-    /// Checks that the node has state before anything is created: the path may be misspelt, or its disk be mounted
-    /// later.
+    /// Checks that the node has a state, before anything is created on disk. The state may be missing because the
+    /// path is misspelt, or because its disk is not mounted yet.
     ///
-    /// @throws StartRefused if there is none
+    /// @throws StartRefused if the state directory contains no identity
     public static void require(NodeHome home) throws IOException, StartRefused {
         if (CheckedFile.read(home.state(), FILE).isEmpty()) {
             throw StartRefused.forNow(
-                    home.node() + " belongs to no cluster yet, as far as " + home.state()
-                            + " says: if that is on a disk of its own, mount it; correct --state or --folder if its state is"
-                            + " elsewhere; else begin a cluster by `lockstep init`, or join one by the command that `lockstep invite` prints on a member");
+                    home.node() + " belongs to no cluster yet, according to the state directory " + home.state()
+                            + ". If that directory is on a separate disk, mount the disk. If the state is elsewhere,"
+                            + " correct --state or --folder. Otherwise, create a cluster with `lockstep init`, or join"
+                            + " one with the command that `lockstep invite` prints on a member");
         }
     }
 
-    /// @throws StartRefused if this is the identity of another node
+    /// @throws StartRefused if this identity belongs to a different node than the one in `home`
     public void requireOf(NodeHome home) throws StartRefused {
         if (!self.node().equals(home.node())) {
-            throw new StartRefused("the state directory " + home.state() + " is that of " + self.node() + ", not of "
+            throw new StartRefused("the state directory " + home.state() + " belongs to " + self.node() + ", not to "
                     + home.node() + ": correct --id or --state");
         }
     }
 
-    /// Whether the invitation is known to be for this cluster: its maker is or was a member.
+    /// Returns whether the invitation is known to be for this cluster, because a current or former member created
+    /// it.
     public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
         return MemberList.has(members, invitation.member())
                 || MemberAddresses.open(new DurableFiles(), state)
@@ -123,7 +126,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                         .isPresent();
     }
 
-    /// @return empty if the state directory is that of no member
+    /// @return empty if the state directory does not belong to a cluster member
     public static Optional<Identity> read(Path state) throws IOException {
         Optional<String> text = CheckedFile.read(state, FILE);
         if (text.isEmpty()) {
@@ -136,7 +139,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 .orElse("");
         List<Member> self = members("member" + selfLine.substring(Math.min(4, selfLine.length())));
         if (self.size() != 1) {
-            throw new IOException("the file " + state.resolve(FILE) + " does not say whose it is");
+            throw new IOException("the file " + state.resolve(FILE) + " does not name the node that it belongs to");
         }
         return Optional.of(new Identity(cluster(record), self.getFirst(), members(record), replacements(record)));
     }

@@ -8,10 +8,10 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// A token that admits one new node, once. The new node shows the secret only to the member whose key the token
-/// names; the cluster stores only the secret's digest.
+/// A single-use token that admits one new node. The new node sends the secret only to the member whose key the
+/// token names. The cluster stores only the digest of the secret.
 ///
-/// @param member that made the invitation
+/// @param member the member that created the invitation
 /// @param secret 16 random bytes
 public record Invitation(StoreId member, Bytes secret) {
     private static final int SECRET_BYTES = 16;
@@ -31,7 +31,7 @@ public record Invitation(StoreId member, Bytes secret) {
         String token = text.strip().toLowerCase(Locale.ROOT);
         if (!FORM.matcher(token).matches()) {
             throw new IllegalArgumentException(
-                    "not a token (64 hexadecimal digits): copy the whole line that" + " `lockstep invite` printed");
+                    "the token must have 64 hexadecimal digits: copy the whole line that `lockstep invite` printed");
         }
         return new Invitation(
                 new StoreId(token.substring(0, MEMBER_DIGITS)),

@@ -37,12 +37,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Answers nodes that want to become members, or that ask whether they still are. Callers are not trusted: each has
-/// proved at most that it owns a key, and these are the only calls that `Gate` allows it. Thread-safe.
+/// Answers nodes that want to become members, or that ask whether they are still members. The callers are not
+/// trusted: a caller has proved at most that it owns a key, and `Gate` allows it only these calls. Thread-safe.
 ///
-/// A valid token commits the admission of the caller's key; the catalog's `Admissions` gives each token to the first
-/// key in the log. An admitted key may ask to be added to the member list. Only that list makes it trusted:
-/// [KnownMembers] checks every other call against it.
+/// If a caller presents a valid token, this class commits the admission of the caller's key. The catalog's
+/// `Admissions` assigns each token to the first key that uses it in the log. A node with an admitted key may then
+/// ask to be added to the member list. A node is trusted only once it is in that list: [KnownMembers] checks
+/// every other call against the list.
 public final class JoinAnswers implements PeerCalls.Service {
     public static final String PREFIX = PeerPort.OPEN;
     public static final String PLAN = PREFIX + "plan";
@@ -51,15 +52,16 @@ public final class JoinAnswers implements PeerCalls.Service {
     static final String VOTE = PREFIX + "vote";
     static final String WITNESS = PREFIX + "witness";
     static final String READ = PREFIX + "read";
-    /// Asks whether the calling store was removed from the cluster.
+    /// The call that asks whether the caller's store was removed from the cluster.
     static final String REMOVED = PREFIX + "removed";
-    /// A member calls the new node with this, to check that it can be reached.
+    /// The call that a member makes to a new node, to check that the new node is reachable.
     public static final String HERE = PREFIX + "here";
 
-    /// The leader sends each entry to every reader, and may have some megabytes under way to each.
+    /// The maximum number of readers. The leader sends each log entry to every reader, and may have several
+    /// megabytes in flight to each of them.
     static final int READERS_MAX = 25;
 
-    /// The first handshake of a process that has just started takes seconds on a busy machine.
+    /// This timeout is long, because the first TLS handshake of a new process takes seconds on a busy machine.
     private static final Duration HERE_TIMEOUT = Duration.ofSeconds(10);
 
     private final UUID cluster;
@@ -96,7 +98,7 @@ public final class JoinAnswers implements PeerCalls.Service {
             throw new IOException(malformed.getMessage(), malformed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
+            throw new IOException("the node is stopping", interrupted);
         }
     }
 
@@ -104,7 +106,8 @@ public final class JoinAnswers implements PeerCalls.Service {
         Digest shown = Digest.of(secret);
         Optional<Long> until = catalog.read(view -> view.invitedUntil(shown));
         if (until.isEmpty() || until.get() < clock.millis()) {
-            throw new Refused("the token is used or too old: make a new one on a member by `lockstep invite`");
+            throw new Refused("the token has already been used or has expired: run `lockstep invite` on a member to"
+                    + " get a new token");
         }
         return shown;
     }
@@ -124,7 +127,8 @@ public final class JoinAnswers implements PeerCalls.Service {
         return answer.build();
     }
 
-    /// No rule applies to a path that is replicated already.
+    /// Compares one path of the joining node with the catalog. Ignore rules do not apply to a path that is
+    /// already replicated.
     private Wire.PlanAnswer.Found found(RelativePath path, Wire.Content shown, IgnoreRules rules) {
         Optional<Entry> here = catalog.read(view -> view.find(path));
         if (here.isPresent()) {
@@ -135,7 +139,8 @@ public final class JoinAnswers implements PeerCalls.Service {
                 : Wire.PlanAnswer.Found.ABSENT;
     }
 
-    /// The cluster's ignore rules; empty if this folder does not have their current revision, as on a witness.
+    /// Returns the cluster's ignore rules, or empty if this node's folder does not have their current revision
+    /// (for example, on a witness).
     private Optional<IgnoreRules> agreedRules() {
         Optional<Entry> agreed = catalog.read(view -> view.find(RelativePath.ROOT.child(IgnoreRules.FILE)));
         if (agreed.isEmpty() || !(agreed.get().content() instanceof Content.File file)) {
@@ -168,14 +173,14 @@ public final class JoinAnswers implements PeerCalls.Service {
         NodeId node = new NodeId(request.getNode());
         Member newcomer = new Member(node, store, Address.parse(request.getAddress()));
         if (members.all().stream().anyMatch(member -> member.node().equals(node))) {
-            throw new Refused("the cluster has a node " + node + ": choose another name with --id, or, if the state of"
-                    + " that one is lost, run on a member: lockstep members replace " + node);
+            throw new Refused("the cluster already has a node " + node + ": choose another name with --id, or, if the"
+                    + " existing node has lost its state, run on a member: lockstep members replace " + node);
         }
         if (request.getIsWitness()) {
             requireTwoServers(node);
         }
         if (request.getIsReader()) {
-            requireRoomForReader();
+            requireBelowReaderLimit();
         }
         requireReading(newcomer, request.getReadsFormat());
         Address reached = reach(
@@ -185,7 +190,8 @@ public final class JoinAnswers implements PeerCalls.Service {
                         : newcomer.address().host());
         members.decide(new Command.Admit(secret, node, store));
         if (!members.isAdmitted(newcomer)) {
-            throw new Refused("the token was used by another node: make a new one on a member by `lockstep invite`");
+            throw new Refused(
+                    "the token was used by another node: run `lockstep invite` on a member to get a new token");
         }
         return Wire.AdmitAnswer.newBuilder()
                 .setCluster(cluster.toString())
@@ -198,7 +204,7 @@ public final class JoinAnswers implements PeerCalls.Service {
     private void requireTwoServers(NodeId newcomer) throws Refused {
         Optional<NodeId> other = members.witness().filter(node -> !node.equals(newcomer));
         if (other.isPresent()) {
-            throw new Refused("the cluster has a witness already; to have another one, first: lockstep members remove "
+            throw new Refused("the cluster already has a witness; to replace it, first run: lockstep members remove "
                     + other.get());
         }
         if (members.servers().size() != 2) {
@@ -207,17 +213,17 @@ public final class JoinAnswers implements PeerCalls.Service {
         }
     }
 
-    private void requireRoomForReader() throws Refused {
+    private void requireBelowReaderLimit() throws Refused {
         if (members.readers().size() >= READERS_MAX) {
-            throw new Refused("the cluster has " + READERS_MAX + " readers, and takes no more: remove one by"
-                    + " `lockstep members remove NODE`");
+            throw new Refused("the cluster has " + READERS_MAX
+                    + " readers, which is the maximum: remove a reader with `lockstep members remove NODE`");
         }
     }
 
     private void requireReading(Member newcomer, int format) throws Refused {
         if (Math.max(1, format) < members.formats().required()) {
-            throw new Refused(newcomer.node() + " has a version of Lockstep that cannot read the log of this cluster:"
-                    + " install " + Build.TEXT + " there");
+            throw new Refused(newcomer.node() + " runs a version of Lockstep that cannot read the log of this cluster:"
+                    + " install " + Build.TEXT + " on that node");
         }
     }
 
@@ -226,9 +232,9 @@ public final class JoinAnswers implements PeerCalls.Service {
         return caller.store().filter(lost::contains).isPresent();
     }
 
-    /// Calls the new node at its address, and else at the same port of another host.
+    /// Calls the new node at the address that it gave and, as a fallback, at the same port on `otherHost`.
     ///
-    /// @return the address at which it has answered
+    /// @return the address at which the new node answered
     private Address reach(Member newcomer, String otherHost) throws IOException, InterruptedException {
         Address named = newcomer.address();
         List<Address> addresses = Stream.of(named, new Address(otherHost, named.port()))
@@ -246,11 +252,11 @@ public final class JoinAnswers implements PeerCalls.Service {
                 reasons.add(String.valueOf(unreachable.getMessage()));
             }
         }
-        throw new IOException("the member that was asked cannot reach the new node at " + named + " ("
+        throw new IOException("the inviting member cannot reach the new node at " + named + " ("
                 + String.join("; ", reasons)
-                + "): open that port in the new node's firewall, or name the right address with"
-                + " --listen, or behind a router forward the port and name it with --advertise; a machine that can only"
-                + " call out needs a tunnel, see docs/offices.md");
+                + "): open that port in the new node's firewall, or specify the correct address with --listen. Behind"
+                + " a NAT router, forward the port and specify the public address with --advertise. A machine that can"
+                + " only make outgoing connections needs a tunnel; see docs/offices.md");
     }
 
     private Bytes change(Caller caller, Bytes request, Standing standing) throws IOException, InterruptedException {
@@ -258,24 +264,27 @@ public final class JoinAnswers implements PeerCalls.Service {
         Member newcomer = MemberCodec.decode(asking);
         boolean isItself = !newcomer.store().isKey() || caller.store().equals(Optional.of(newcomer.store()));
         if (!isItself || !members.isAdmitted(newcomer)) {
-            throw new Refused(newcomer.node() + " may not join with this store: on a member, run `lockstep invite`"
-                    + " for a new node, `lockstep members replace " + newcomer.node() + "` for a lost one");
+            throw new Refused(newcomer.node() + " may not join with this state directory: on a member, run `lockstep"
+                    + " invite` to add a new node, or `lockstep members replace " + newcomer.node() + "` to replace a"
+                    + " node that has lost its state");
         }
         if (MemberList.has(members.readers(), newcomer.store())) {
             if (standing == Standing.READER) {
                 return Bytes.EMPTY;
             }
-            throw new Refused(newcomer.node() + " is a reader and never votes: install " + Build.TEXT + " there");
+            throw new Refused(newcomer.node() + " is a reader and cannot become a voter: install " + Build.TEXT
+                    + " on that node");
         }
         if (standing == Standing.READER) {
-            requireRoomForReader();
+            requireBelowReaderLimit();
         }
         if (standing == Standing.LEARNER || standing == Standing.READER) {
             requireReading(newcomer, asking.getReadsFormat());
         }
         if (standing == Standing.WITNESS) {
             requireTwoServers(newcomer.node());
-            // The other server may have a build that knows no witnesses.
+            // This node takes over leadership, because the other server may run a version that does not support
+            // witnesses.
             members.lead();
         }
         boolean writes = standing == Standing.READER && asking.getWrites();

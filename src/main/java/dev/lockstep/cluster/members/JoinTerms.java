@@ -11,22 +11,24 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/// How a node takes part. That is decided when it joins, and kept in its state directory.
+/// The role in which a node takes part in the cluster. The role is chosen when the node joins, and is stored in
+/// its state directory.
 ///
-/// @param precedence until the node has joined; for a [Duty#READER] for good
+/// @param precedence which side wins if a local file differs from the cluster's version. It applies until the
+///     node has joined, and permanently for a [Duty#READER]
 public record JoinTerms(Duty duty, Precedence precedence) {
     public static final JoinTerms USUAL = new JoinTerms(Duty.SERVER, Precedence.LOG);
 
     static final String FILE = "terms";
 
     public enum Duty {
-        /// Votes, and has the folder.
+        /// The node votes and has a copy of the folder.
         SERVER,
-        /// Votes, and has no folder.
+        /// The node votes but has no copy of the folder.
         WITNESS,
-        /// Has the folder, never votes, and changes nothing.
+        /// The node has a read-only copy of the folder and never votes.
         READER,
-        /// A reader whose changes are replicated.
+        /// The node is a reader whose local changes are replicated.
         WRITING_READER;
 
         public boolean isReader() {
@@ -45,10 +47,11 @@ public record JoinTerms(Duty duty, Precedence precedence) {
                 .orElse(USUAL);
     }
 
-    /// Durable on return.
+    /// Writes these terms durably to the node's state directory.
     public void write(NodeHome home) throws IOException {
         if (isWitness()) {
-            // Who may enter the folder may read the cluster's files through the API.
+            // The folder is made private, because any user who may enter it may read the cluster's files through
+            // the API.
             Files.setPosixFilePermissions(home.folder(), PosixFilePermissions.fromString("rwx------"));
         }
         write(home.state());
@@ -58,9 +61,10 @@ public record JoinTerms(Duty duty, Precedence precedence) {
         CheckedFile.write(new DurableFiles(), state, FILE, duty + " " + precedence + "\n");
     }
 
-    /// Records that the files which the folder had before have been compared with the cluster's.
+    /// Records that the files that were in the folder before the node joined have been compared with the
+    /// cluster's files.
     ///
-    /// @return the precedence from now on
+    /// @return the precedence that applies after joining
     public Precedence joined(NodeHome home) throws IOException {
         JoinTerms after = new JoinTerms(duty, Precedence.LOG);
         if (!after.equals(this)) {
@@ -73,11 +77,11 @@ public record JoinTerms(Duty duty, Precedence precedence) {
         return duty == Duty.WITNESS;
     }
 
-    /// Why this node changes no file; empty if it may.
+    /// Returns the reason why this node may not change files, or empty if it may change them.
     public Optional<String> refusal(NodeId node) {
         return switch (duty) {
             case WITNESS -> Optional.of(node + " is a witness and has no folder: do this on one of the servers");
-            case READER -> Optional.of(node + " is a reader and only receives: do this on one of the servers");
+            case READER -> Optional.of(node + " is a reader and only receives changes: do this on one of the servers");
             case SERVER, WRITING_READER -> Optional.empty();
         };
     }

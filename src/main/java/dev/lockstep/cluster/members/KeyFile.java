@@ -26,19 +26,20 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// The node's private key, in its state directory and readable by its user alone. PKCS #12, so that other programs
-/// can read it.
+/// The file with the node's private key. It is stored in the state directory, and only the node's user can read
+/// it. The format is PKCS #12, so that other programs can read the key.
 public final class KeyFile {
     static final String FILE = "keys/node.p12";
     private static final String ALIAS = "node";
-    /// The file's permissions protect the key; PKCS #12 requires a password anyway.
+    /// This password is not a secret. The file's permissions protect the key, but PKCS #12 requires a password.
     private static final char[] PASSWORD = "lockstep".toCharArray();
 
     private KeyFile() {}
 
-    /// Opens the file without a check before: `Files.exists` ignores the capabilities by which the service reads.
+    /// Reads the key. The file is opened without a prior existence check, because `Files.exists` ignores the
+    /// Linux capabilities that give the service read access.
     ///
-    /// @return empty if there is no key
+    /// @return empty if the key file does not exist
     static Optional<NodeKey> read(Path state) throws IOException {
         Path file = state.resolve(FILE);
         try (InputStream in = Files.newInputStream(file)) {
@@ -51,9 +52,9 @@ public final class KeyFile {
             throw damaged(file);
         } catch (NoSuchFileException missing) {
             return Optional.empty();
-        } catch (AccessDeniedException closed) {
+        } catch (AccessDeniedException denied) {
             throw new IOException(
-                    "the key " + file + " cannot be read by user " + System.getProperty("user.name"), closed);
+                    "the key " + file + " cannot be read by user " + System.getProperty("user.name"), denied);
         } catch (GeneralSecurityException | IOException unreadable) {
             throw damaged(file);
         }
@@ -61,10 +62,10 @@ public final class KeyFile {
 
     private static DamagedFile damaged(Path file) {
         return new DamagedFile(
-                file, "this node cannot prove who it is; on a living node: lockstep members replace NODE");
+                file, "this node cannot authenticate itself; run on a healthy server: lockstep members replace NODE");
     }
 
-    /// Durable on return.
+    /// Reads the key, or generates a key and stores it durably if there is none.
     public static NodeKey readOrMake(DurableFiles files, Path state) throws IOException {
         Optional<NodeKey> known = read(state);
         if (known.isPresent()) {
@@ -85,7 +86,7 @@ public final class KeyFile {
             files.write(file, Bytes.wrap(out.toByteArray()));
             return made;
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java runtime has P-256 and PKCS #12", missing);
+            throw new IllegalStateException("this Java runtime does not support P-256 or PKCS #12", missing);
         }
     }
 

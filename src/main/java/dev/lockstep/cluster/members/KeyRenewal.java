@@ -20,17 +20,21 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Key rotation. A store's id is the digest of its key, so the node leaves the cluster as one store and joins as
-/// another, with the same log, folder and history. Each step is durable, and a restart resumes at the next:
+/// Rotates the key of this node. A store's id is the digest of its key, so the node leaves the cluster under the
+/// old store id and joins again under a new id, with the same log, folder and history. Each step is durable, and
+/// after a restart the rotation resumes at the next step:
 ///
-/// 1. [#begin] makes the new key, and has the cluster admit it.
-/// 2. [#round] removes the old store. The old key stays in use meanwhile: the removal may need its vote.
-/// 3. [#recordRemoval] notes that the cluster has refused the old key.
-/// 4. [#complete] puts the new key in its place at the next start, after which [Promotion] makes it a member.
+/// 1. [#begin] generates the new key, and asks the cluster to admit it.
+/// 2. [#round] removes the old store from the cluster. The node keeps using the old key during this step, because
+///    the removal may need its vote.
+/// 3. [#recordRemoval] records that the cluster no longer accepts the old key.
+/// 4. [#complete] installs the new key at the next start. [Promotion] then makes the node a member again.
 ///
-/// Other removals and renewals wait from the first step until the new key votes ([RemovalQueue]). Thread-safe.
+/// Other removals and key rotations wait from the first step until the node votes with its new key (see
+/// [RemovalQueue]). Thread-safe.
 public final class KeyRenewal {
-    /// Has the new key, terms and identity, under the names that they have in the state directory.
+    /// The subdirectory that holds the new key, join terms and identity, under the same file names as in the
+    /// state directory.
     private static final String DIRECTORY = "renewal";
 
     private static final String REMOVED = "removed";
@@ -43,7 +47,7 @@ public final class KeyRenewal {
     private final DurableFiles files = new DurableFiles();
     private final Semaphore ordering = new Semaphore(1);
     private final Semaphore ordered;
-    /// Only the loop uses it.
+    /// The last reason for waiting that was logged. Only the thread that calls [#round] uses this field.
     private String lastObstacle = "";
 
     KeyRenewal(Member self, Members members, Path state) throws IOException {
@@ -57,14 +61,16 @@ public final class KeyRenewal {
         return Identity.read(state.resolve(DIRECTORY));
     }
 
-    /// Begins a renewal, unless one is under way.
+    /// Begins a key rotation, unless one is already in progress.
     ///
-    /// @param hasSecret whether this node takes part in [Seats]
+    /// @param hasSecret whether this node has the shared secret of `lockstep up`, and therefore takes part in
+    ///     [Seats]
     /// @return the id of the new store
-    /// @throws IOException if the cluster cannot do without this node for a moment; then the old key stays
+    /// @throws IOException if this node cannot leave the cluster even briefly, in which case it keeps its old key
     public StoreId begin(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
         if (!self.store().isKey()) {
-            throw new IOException("this cluster is bound to one machine (--peers), and its nodes have no keys");
+            throw new IOException(
+                    "this cluster was started with --peers and runs on a single machine, so its nodes have no keys");
         }
         ordering.acquire();
         try {
@@ -81,15 +87,16 @@ public final class KeyRenewal {
 
     private void requireDispensable(Departure.Survey survey) throws IOException, InterruptedException {
         if (members.servers().stream().allMatch(one -> one.node().equals(self.node()))) {
-            throw new IOException(self.node() + " is the only server, and another one has to admit its new key: let one"
-                    + " in by `lockstep invite`");
+            throw new IOException(self.node() + " is the only server, but another server has to admit its new key:"
+                    + " first add a server with `lockstep invite`");
         }
         try {
             var _ = members.remove(
                     new RemovalRun.Order(members.required(self.node()), _ -> false, Optional::empty, true), survey);
         } catch (RemovalRun.Needed needed) {
             throw new IOException(
-                    self.node() + " keeps its key, because it would have to leave for a moment: " + needed.reason,
+                    self.node() + " keeps its key, because renewing the key would briefly remove it from the"
+                            + " cluster: " + needed.reason,
                     needed);
         }
     }
@@ -101,7 +108,8 @@ public final class KeyRenewal {
         Member renewed = new Member(self.node(), KeyFile.readOrMake(files, next).store(), self.address());
         files.sync(next);
         files.sync(state);
-        // A waiting reader may take the free seat first, and then no fourth member is to vote.
+        // The node rejoins as a writing reader. A waiting reader may fill the vacant voter position first, and
+        // this node must not become a fourth voter in that case.
         if (hasSecret
                 && JoinTerms.read(state).duty() == JoinTerms.Duty.SERVER
                 && members.list().size() <= Seats.VOTERS) {
@@ -119,17 +127,17 @@ public final class KeyRenewal {
                 .toList();
     }
 
-    /// Other members may have renewed their keys while this one waited for its turn, and the new store has to know
-    /// them.
+    /// Updates the member list in the new identity. Other members may have rotated their keys while this node
+    /// waited for its turn, and the new store has to know their new ids.
     private Optional<StoreId> updateSuccessor() throws IOException {
         Identity next = successor(state).orElseThrow();
         new Identity(next.cluster(), next.self(), others(), next.replacements()).write(files, state.resolve(DIRECTORY));
         return Optional.of(next.self().store());
     }
 
-    /// Waits for [#begin], and removes the old store.
+    /// Waits until [#begin] has been called, and then removes the old store from the cluster.
     ///
-    /// @return the pause before the next round; empty once the store is removed
+    /// @return the pause before the next round, or empty once the old store is removed
     public Optional<Duration> round(Departure.Survey survey) throws InterruptedException {
         ordered.acquire();
         try {
@@ -140,7 +148,7 @@ public final class KeyRenewal {
         } catch (IOException notNow) {
             String obstacle = String.valueOf(notNow.getMessage());
             if (!obstacle.equals(lastObstacle)) {
-                log.atInfo().addKeyValue("cause", obstacle).log("the renewal of the key waits");
+                log.atInfo().addKeyValue("cause", obstacle).log("the key renewal is delayed; will retry");
             }
             lastObstacle = obstacle;
             ordered.release();
@@ -148,9 +156,10 @@ public final class KeyRenewal {
         }
     }
 
-    /// To be called when the cluster has removed the node. Durable on return.
+    /// Must be called when the cluster has removed this node. If a key rotation is in progress, the removal is
+    /// recorded durably.
     ///
-    /// @return whether that was part of a renewal, so that the node is to be started again
+    /// @return whether the removal was part of a key rotation, in which case the node has to be restarted
     public static boolean recordRemoval(Path state) throws IOException {
         boolean isRenewing = successor(state).isPresent();
         if (isRenewing) {
@@ -159,7 +168,8 @@ public final class KeyRenewal {
         return isRenewing;
     }
 
-    /// Replaces the key if the old one was removed. Idempotent. The caller has locked the state directory.
+    /// Installs the new key if the cluster has removed the old one. This method is idempotent. The caller must
+    /// hold the lock on the state directory.
     static void complete(NodeHome home, DurableFiles files) throws IOException {
         Path next = home.state().resolve(DIRECTORY);
         if (!Files.isRegularFile(next.resolve(REMOVED))) {
@@ -172,7 +182,7 @@ public final class KeyRenewal {
             if (FolderMarker.read(home.folder())
                     .filter(marker -> Set.of(old, store).contains(marker.store()))
                     .isEmpty()) {
-                // The folder is not mounted, or is another one. The start says so.
+                // The folder is not mounted, or it is the wrong folder. The startup checks report that error.
                 return;
             }
             new FolderMarker(renewed.get().cluster(), home.node(), store, Optional.of(home.state()))

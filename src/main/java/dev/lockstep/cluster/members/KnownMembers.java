@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides which stores may call this node: the members in its own log. If members changed while this node was
-/// away, its log lacks the new ones; it then asks the members that it knows for a newer list. Thread-safe.
+/// Decides which stores may call this node: the members that are listed in this node's log. If the membership
+/// changed while this node was offline, its log lacks the new members. The node then asks the members that it
+/// knows for a newer list. Thread-safe.
 public final class KnownMembers implements Predicate<StoreId> {
     public static final String LIST = "cluster.members";
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
@@ -49,7 +50,7 @@ public final class KnownMembers implements Predicate<StoreId> {
         MemberList logged = consensus.members();
         boolean isIn = logged.logIndex() >= 0
                 && MemberList.has(logged.all(), identity.self().store());
-        // A joining node first receives old entries of the log, with the members of that time.
+        // A joining node first receives old log entries, which contain outdated member lists.
         return identity.isJoiner() && !isIn ? identity.members() : logged.all();
     }
 
@@ -102,7 +103,7 @@ public final class KnownMembers implements Predicate<StoreId> {
         }
     }
 
-    /// Answers the request [#LIST] of a member.
+    /// Answers a member's [#LIST] request.
     public Bytes list() {
         return Messages.encode(Wire.MembersAnswer.newBuilder()
                 .setLogIndex(consensus.members().logIndex())

@@ -15,7 +15,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The records in a node's state directory and folder about its cluster. Thread-safe.
+/// The cluster membership records in a node's state directory and folder: the store id, the key, the identity,
+/// the founding record and the folder marker. Thread-safe.
 public final class LocalStore {
     private static final String STORE_FILE = "store";
     private static final String RECORD_FILE = "founding";
@@ -45,15 +46,16 @@ public final class LocalStore {
         this.record = record;
     }
 
-    /// Creates a durable store id if there is none.
+    /// Reads the records, and durably creates a store id if none exists.
     ///
-    /// @throws StartRefused if state directory and folder do not belong together, or belong to another node
+    /// @throws StartRefused if the state directory and the folder do not belong together, or belong to another
+    ///     node
     public static LocalStore open(NodeHome home, DurableFiles files) throws IOException, StartRefused {
         KeyRenewal.complete(home, files);
         return open(home, files, FolderMarker.read(home.folder()));
     }
 
-    /// @param marker the folder's; empty to ignore it
+    /// @param marker the marker of the folder, or empty to skip the checks of the marker
     public static LocalStore open(NodeHome home, DurableFiles files, Optional<FolderMarker> marker)
             throws IOException, StartRefused {
         Path state = home.state();
@@ -71,7 +73,7 @@ public final class LocalStore {
                 : key.isPresent() ? key.get().store() : storeId(files, state);
         if (id.isKey() && !key.map(NodeKey::store).equals(Optional.of(id))) {
             throw new StartRefused("the key of " + home.node() + " is missing in " + state
-                    + "/keys: bring it back, or run" + " on a living node: lockstep members replace " + home.node());
+                    + "/keys: restore the key, or run on a healthy server: lockstep members replace " + home.node());
         }
         Optional<String> record = CheckedFile.read(state, RECORD_FILE);
         return new LocalStore(
@@ -86,9 +88,9 @@ public final class LocalStore {
 
     private static void requireOwnMarker(NodeHome home, FolderMarker marker, boolean isMember) throws StartRefused {
         if (!marker.node().equals(home.node())) {
-            throw new StartRefused("the folder " + home.folder() + " is that of " + marker.node() + " in cluster "
-                    + marker.cluster() + ", not of " + home.node() + ": correct --id or --folder, or, if it is a"
-                    + " copy: "
+            throw new StartRefused("the folder " + home.folder() + " belongs to " + marker.node() + " in cluster "
+                    + marker.cluster() + ", not to " + home.node()
+                    + ": correct --id or --folder, or, if the folder is a copy, run: "
                     + (isMember
                             ? FolderMarker.wayBack(home.folder(), home.state())
                             : FolderMarker.removal(home.folder())));
@@ -100,21 +102,22 @@ public final class LocalStore {
         boolean hasRun = StateDirectory.hasRun(home.state());
         if (marker.isEmpty() && hasRun) {
             throw StartRefused.forNow("the folder " + home.folder()
-                    + " has no marker: is its file system mounted? Bring it back; or, if it is the right folder and what is missing"
-                    + " in it shall be deleted everywhere: " + FolderMarker.wayBack(home.folder(), home.state()));
+                    + " has no marker: check that its file system is mounted, or restore the folder. If this is the"
+                    + " correct folder, and the files that are missing from it should be deleted on all nodes, run: "
+                    + FolderMarker.wayBack(home.folder(), home.state()));
         }
         if (marker.isEmpty()) {
             return;
         }
         if (!marker.get().cluster().equals(identity.cluster())) {
             throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
-                    + marker.get().cluster() + ", the state directory " + home.state() + " to cluster "
+                    + marker.get().cluster() + ", but the state directory " + home.state() + " belongs to cluster "
                     + identity.cluster() + ": correct --folder or --state");
         }
         if (!marker.get().store().equals(identity.self().store()) && hasRun) {
             throw new StartRefused("the state directory " + home.state() + " (store "
                     + identity.self().store() + ") is not the one that the folder " + home.folder()
-                    + " was used with last (store " + marker.get().store() + "): correct --state or --folder");
+                    + " was last used with (store " + marker.get().store() + "): correct --state or --folder");
         }
     }
 
@@ -134,13 +137,13 @@ public final class LocalStore {
         return key;
     }
 
-    /// The identity of a node that has joined a cluster with keys.
+    /// Returns the identity of this node, which must have joined a cluster that uses keys.
     ///
-    /// @throws StartRefused if it has not joined one
+    /// @throws StartRefused if the node has not joined such a cluster
     public Identity member() throws IOException, StartRefused {
         if (identity == null || !id.isKey()) {
             throw StartRefused.forNow(
-                    home.node() + " belongs to no cluster yet: begin one by `lockstep init`, or join one by"
+                    home.node() + " belongs to no cluster yet: create a cluster with `lockstep init`, or join one with"
                             + " the command that `lockstep invite` prints on a member");
         }
         return become(identity);
@@ -150,7 +153,7 @@ public final class LocalStore {
         return id;
     }
 
-    /// The folder's marker at the start.
+    /// Returns the marker that the folder had when this object was opened.
     public Optional<FolderMarker> marker() {
         return marker;
     }
@@ -163,9 +166,9 @@ public final class LocalStore {
         return record;
     }
 
-    /// Stores a founding record durably, replacing one that is not in force.
+    /// Stores a founding record durably. It replaces an earlier record that has not taken effect.
     ///
-    /// @throws IOException if this store refuses the record; the message has the reason
+    /// @throws IOException if this store refuses the record; the message gives the reason
     public synchronized void take(FoundingRecord offered, Peers given) throws IOException {
         if (identity != null) {
             throw new IOException(home.node() + " belongs to cluster " + identity.cluster());
@@ -178,7 +181,8 @@ public final class LocalStore {
             throw new IOException("the founding record does not name the store of " + home.node());
         }
         if (!offered.peers().equals(given)) {
-            throw new IOException(home.node() + " was given other --peers: " + given + "; give every node the same");
+            throw new IOException(home.node() + " was started with different --peers: " + given
+                    + "; give every node the same list");
         }
         if (record.isPresent() && record.get().isNewerThan(offered)) {
             throw new IOException(home.node() + " holds a newer founding record");
@@ -189,9 +193,10 @@ public final class LocalStore {
         }
     }
 
-    /// Makes this store a member and marks the folder as the member's. Completes steps that a kill interrupted.
+    /// Makes this store a member, and writes the member's marker to the folder. Also completes these steps if a
+    /// crash interrupted them.
     ///
-    /// @throws IOException if this store has meanwhile agreed to found another cluster
+    /// @throws IOException if this store has agreed in the meantime to found another cluster
     public synchronized Identity become(Identity member) throws IOException {
         if (identity == null) {
             if (!member.isJoiner() && !record.map(FoundingRecord::cluster).equals(Optional.of(member.cluster()))) {

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers from the permanent loss of a majority: one remaining node becomes the only member and keeps all its
-/// data. Commits that only the lost members had are lost. A lost member that reappears must not use its old log,
-/// so its store id is recorded here, and in the log as soon as it runs.
+/// Recovers from the permanent loss of a majority of the voters. One surviving node becomes the only member and
+/// keeps all its data. Commits that only the lost members had are lost. A lost member that reappears must not use
+/// its old log, so its store id is recorded in a file, and also in the log as soon as the log runs.
 public final class LostMembers {
     private static final String FILE = "lost-members";
     private static final Logger log = LoggerFactory.getLogger(LostMembers.class);
@@ -35,9 +35,9 @@ public final class LostMembers {
         this.members = List.copyOf(members);
     }
 
-    /// Makes a stopped node the only member.
+    /// Makes a stopped node the only member of its cluster.
     ///
-    /// @return the other members, which are now considered lost
+    /// @return the other members, which are considered lost from now on
     /// @throws StartRefused if the node is running or has never been a member
     public static List<Member> giveUp(NodeHome home) throws IOException, StartRefused {
         Identity.require(home);
@@ -68,7 +68,7 @@ public final class LostMembers {
                 .collect(Collectors.toSet());
     }
 
-    /// Records the lost stores in the log, once.
+    /// Records the lost stores in the log in the background, and then deletes the file that lists them.
     void enter(Members cluster) {
         if (members.isEmpty()) {
             return;

@@ -8,9 +8,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restores a folder's marker and its directories for staged and historic files, for example after a user has
-/// emptied the folder, or copied another node's over it with its attributes. If another directory has taken the
-/// folder's path, nothing is written. Used by one thread at a time.
+/// Restores a folder's marker and its directories for staged files and history. They can disappear, for example,
+/// when a user empties the folder, or copies another node's folder over it together with the extended attributes.
+/// Nothing is written if a different directory is now at the folder's path. Only one thread at a time may use
+/// this class.
 public final class MarkerKeeper {
     public static final Duration CHECK_EVERY = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(MarkerKeeper.class);
@@ -21,8 +22,8 @@ public final class MarkerKeeper {
     private final List<RelativePath> directories;
     private boolean isWarned;
 
-    /// @param state       the state directory, or `folder` if that is on another file system
-    /// @param directories in `state`, parents first
+    /// @param state the state directory, or `folder` if the state directory is on another file system
+    /// @param directories the directories to maintain inside `state`, with parents before their children
     public MarkerKeeper(FolderMarker marker, FolderRoot folder, FolderRoot state, List<RelativePath> directories) {
         this.marker = marker;
         this.folder = folder;
@@ -30,7 +31,7 @@ public final class MarkerKeeper {
         this.directories = directories;
     }
 
-    /// As [#restore()], but a failure is logged, once until it succeeds again.
+    /// Calls [#restore()] and logs a failure instead of throwing it. Consecutive failures are logged only once.
     public void tryToRestore() {
         try {
             restore();
@@ -45,7 +46,7 @@ public final class MarkerKeeper {
         }
     }
 
-    /// Restores missing parts now.
+    /// Restores the marker and the directories if they are missing.
     public void restore() throws IOException {
         if (isWhole() || !folder.isInPlace()) {
             return;

@@ -30,34 +30,37 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [AddressBook] up to date. When a node starts, it sends its address to every member until each has
-/// confirmed it, and receives the addresses of the others. So a member can change its address or port by a
-/// restart. A node that was removed while it was away learns that in the same way.
+/// Keeps the [AddressBook] up to date. When a node starts, it sends its address to every member until each member
+/// has confirmed it, and receives the addresses of the other members in return. A member can therefore change its
+/// address or port by restarting. The same exchange tells a node that it was removed while it was offline.
 ///
-/// A clone has the key of its original, and another address. So a new address is taken only if no other process answers
-/// at the old one. A node checks that itself before it starts, and announces its address again if a clone has taken its
-/// place meanwhile. Thread-safe.
+/// A cloned machine has the same key as the original, but a different address. A new address is therefore
+/// accepted only if no other process answers at the old address. A node performs the same check itself before it
+/// starts. It also announces its address again if a clone has replaced that address in the meantime. Thread-safe.
 public final class MemberAddresses {
     public static final String EXCHANGE = "cluster.addresses";
     private static final String FILE = "addresses";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// Shorter than the call that causes the question.
+    /// The timeout for probing a member's old address. It is shorter than the timeout of the call that triggers
+    /// the probe.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    /// Begins the error with which a member refuses the address of a clone; the original's address follows.
+    /// The prefix of the error with which a member refuses the address of a clone. The address of the original
+    /// follows the prefix.
     private static final String RUNS_AT = "a node with this key runs at ";
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int REPEAT_ROUNDS = 10;
-    /// Versions reserved for each start; administrators' corrections use those in between.
+    /// The number of address versions that are reserved for each start of a node. Corrections by an administrator
+    /// use the versions between two starts.
     private static final long START = 1 << 16;
 
     private final AddressBook book = new AddressBook();
     private final DurableFiles files;
     private final Path state;
 
-    /// Null until this node has announced itself.
+    /// This node as a member, or null until it has announced its address.
     private volatile @Nullable Member self;
 
-    // Used only by the loop of [#announce].
+    // Only the loop that [#announce] returns uses these two fields.
     private final Map<NodeId, Bytes> sent = new HashMap<>();
     private int rounds;
 
@@ -80,7 +83,7 @@ public final class MemberAddresses {
         return book;
     }
 
-    /// Refuses an address at which the other members could not call this node.
+    /// Refuses an address at which the other members could not reach this node.
     public void requireReachable(Member self) throws InvalidConfiguration {
         if (self.store().isKey()
                 && !Set.of(self.store()).containsAll(book.lines().keySet())) {
@@ -88,12 +91,12 @@ public final class MemberAddresses {
         }
     }
 
-    /// Call this before the node listens.
+    /// Checks that this node is not a clone of a running node. Call this method before the node starts listening.
     ///
-    /// @throws StartRefused if another process with this node's key answers at its last address
+    /// @throws StartRefused if another process with this node's key answers at this node's last known address
     public void requireNoOriginal(Member starting, PeerCalls calls) throws StartRefused, InterruptedException {
         Optional<Address> last = book.address(starting.store());
-        // A name may lead to another machine. An IP address of this one does not.
+        // An unchanged host name may resolve to another machine, so it is probed. An unchanged IP address is not.
         if (last.isPresent()
                 && !(last.get().equals(starting.address()) && OwnAddress.isIpAddress(last.get()))
                 && announcedBy(starting.store(), last.get(), calls).isPresent()) {
@@ -102,11 +105,13 @@ public final class MemberAddresses {
     }
 
     private String ofClone(NodeId node, String original) {
-        return "this machine is a clone of " + node + ", which runs at " + original + " with the same key. To make it a"
-                + " member of its own, remove its state directory (rm -r " + state + "), and join under another name";
+        return "this machine is a clone of " + node + ", which runs at " + original + " with the same key. To make"
+                + " this machine a separate member, remove its state directory (rm -r " + state + "), and join under"
+                + " another name";
     }
 
-    /// The address that the process announces which answers for a member at its known address.
+    /// Calls a member at its known address, and returns the address that the answering process announces for
+    /// itself. The result is empty if no process answers.
     private static Optional<String> announcedBy(StoreId member, Address known, PeerCalls calls)
             throws InterruptedException {
         PeerCalls.Target target = new PeerCalls.Target(Optional.of(member), known);
@@ -117,8 +122,8 @@ public final class MemberAddresses {
                 .findFirst();
     }
 
-    /// Enters an administrator's correction. It is replaced by the address that the member sends at its next
-    /// start.
+    /// Records an address that an administrator has set. The address that the member announces at its next start
+    /// replaces it.
     void correct(StoreId member, Address now) throws IOException {
         AddressBook.Line before = book.lines().get(member);
         if (book.put(member, new AddressBook.Line(now, before == null ? 0 : before.since() + 1))) {
@@ -138,7 +143,7 @@ public final class MemberAddresses {
         CheckedFile.write(files, state, FILE, text.toString());
     }
 
-    /// Answers a member that sends its addresses.
+    /// Merges the addresses that a member has sent, and returns all addresses that this node knows.
     public Bytes exchange(PeerCalls.Caller caller, Bytes received, PeerCalls calls) throws IOException {
         try {
             Map<StoreId, String> cloned = take(received, calls);
@@ -149,7 +154,7 @@ public final class MemberAddresses {
             return all();
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", stopping);
+            throw new IOException("the node is stopping", stopping);
         }
     }
 
@@ -163,7 +168,9 @@ public final class MemberAddresses {
         return Messages.encode(all.build());
     }
 
-    /// @return the members whose new address is that of a clone, each with the address of the original
+    /// Merges the received addresses into the address book.
+    ///
+    /// @return the members whose new address belongs to a clone, each mapped to the address of the original
     private Map<StoreId, String> take(Bytes received, PeerCalls calls) throws IOException, InterruptedException {
         Map<StoreId, String> cloned = new HashMap<>();
         boolean isChanged = false;
@@ -174,7 +181,7 @@ public final class MemberAddresses {
                 AddressBook.Line line = new AddressBook.Line(Address.parse(one.getAddress()), one.getSince());
                 AddressBook.Line known = book.lines().get(member);
                 Member own = self;
-                // An administrator's correction is always taken.
+                // A correction by an administrator does not count as a move, so it is always accepted.
                 boolean isMove = known != null
                         && line.since() >= known.since()
                         && line.since() % START == 0
@@ -197,18 +204,19 @@ public final class MemberAddresses {
         return cloned;
     }
 
-    /// The cluster as a node sees it that announces its address.
+    /// The parts of the cluster that a node needs in order to announce its address.
     ///
-    /// @param told the members to send it to
-    /// @param isLed whether a leader sends its entries to this process
+    /// @param told supplies the members to send the address to
+    /// @param isLed whether a leader sends its log entries to this process
     public record Audience(
             Supplier<List<NodeId>> told, PeerQuestions questions, PeerCalls calls, BooleanSupplier isLed) {}
 
-    /// Enters this node's address into the book.
+    /// Adds this node's address to the address book.
     ///
-    /// @param start   number of this start of the store
-    /// @param lost called if the cluster has removed this node, or takes it for a clone
-    /// @return the loop that sends the address, as soon as each member can be reached and then at intervals
+    /// @param start the sequence number of this start of the store
+    /// @param lost called if the cluster has removed this node, or considers it a clone
+    /// @return the loop that sends the address to each member as soon as the member is reachable, and then
+    ///     periodically
     public Periodic.Round announce(Member own, long start, Audience audience, Consumer<Throwable> lost)
             throws IOException {
         AddressBook.Line last = book.lines().get(own.store());
@@ -250,11 +258,12 @@ public final class MemberAddresses {
             return true;
         } catch (IOException unheard) {
             String reason = String.valueOf(unheard.getMessage());
-            // A member that lags behind may not have this node in its list yet.
+            // A lagging member may not have this node in its member list yet, so the removal has to be confirmed.
             if (reason.contains(PeerCalls.NO_MEMBER) && isRemoved(node, member, audience.questions())) {
                 throw new RemovedFromCluster(node);
             }
-            // If the members disagree, the process that the leader talks to stays.
+            // If the members disagree about which process is the clone, the one that the leader talks to keeps
+            // running.
             if (reason.contains(RUNS_AT) && !audience.isLed().getAsBoolean()) {
                 throw new LostStore(ofClone(node, reason.substring(reason.indexOf(RUNS_AT) + RUNS_AT.length())));
             }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members of a running cluster, and the commands that change them, one at a time. Thread-safe.
+/// The members of a running cluster, and the operations that change the membership, one change at a time.
+/// Thread-safe.
 public final class Members implements FoundingAnswers.MemberView {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -48,8 +49,8 @@ public final class Members implements FoundingAnswers.MemberView {
     private final Formats formats;
     private final KeyRenewal renewal;
 
-    /// @param state the node's private directory
-    /// @throws IOException if its record of lost members cannot be read
+    /// @param state the node's state directory
+    /// @throws IOException if the record of lost members in the state directory cannot be read
     public Members(
             Member self,
             Consensus consensus,
@@ -71,33 +72,33 @@ public final class Members implements FoundingAnswers.MemberView {
         lost.enter(this);
     }
 
-    /// The voters.
+    /// Returns the voting members.
     @Override
     public List<Member> list() {
         return consensus.members().voters();
     }
 
-    /// The voters that have the folder.
+    /// Returns the voters that have a copy of the folder.
     public List<Member> servers() {
         return consensus.members().servers();
     }
 
-    /// The voter without a folder.
+    /// Returns the witness, which is the voter without a copy of the folder.
     public Optional<NodeId> witness() {
         return consensus.members().witness().map(Member::node);
     }
 
-    /// Members that receive every entry and do not vote yet.
+    /// Returns the members that receive every log entry but do not vote yet.
     public List<Member> learners() {
         return consensus.members().learners();
     }
 
-    /// Those of the learners that become voters only by [Seats].
+    /// Returns the readers, which are the learners that only [Seats] can promote to voters.
     public List<Member> readers() {
         return consensus.members().readers();
     }
 
-    /// The servers and the readers.
+    /// Returns the members that have a copy of the folder: the servers and the readers.
     public List<Member> withFolder() {
         MemberList now = consensus.members();
         return now.all().stream()
@@ -116,12 +117,13 @@ public final class Members implements FoundingAnswers.MemberView {
         return stores;
     }
 
-    /// The formats of the log's commands that all members can read.
+    /// Returns the object that tracks which formats of log commands all members can read.
     public Formats formats() {
         return formats;
     }
 
-    /// The members that are known to run a version which cannot read a format. Blocks while it asks them.
+    /// Returns the members that are known to run a version that cannot read `format`. Blocks while it queries the
+    /// members.
     public List<NodeId> unableToRead(int format) throws InterruptedException {
         formats.ask(new PeerQuestions(self, calls, this::all, this::all));
         return formats.olderThan(format).stream().map(Member::node).toList();
@@ -131,7 +133,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return renewal;
     }
 
-    /// Whether the store may become a member, by an invitation or as the replacement of a lost store.
+    /// Returns whether the newcomer may become a member, either by invitation or as the replacement for a lost
+    /// store.
     boolean isAdmitted(Member newcomer) {
         Set<StoreId> lostBefore = lostStores(newcomer.node());
         boolean isExpected = newcomer.store().isKey()
@@ -140,7 +143,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return isExpected && newcomer.store().isKey() == self.store().isKey() && !lostBefore.contains(newcomer.store());
     }
 
-    /// Makes an invitation for one new node, valid for an hour.
+    /// Creates an invitation for one new node, which is valid for one hour.
     ///
     /// @return the complete command to run on the new server
     public String invite() throws IOException, InterruptedException {
@@ -149,8 +152,8 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public Invitation invitation() throws IOException, InterruptedException {
         if (!self.store().isKey()) {
-            throw new IOException("this cluster is bound to one machine (--peers) and has no keys: for several machines"
-                    + " begin with `lockstep init`");
+            throw new IOException("this cluster was started with --peers, so it has no keys and runs on a single"
+                    + " machine: to use several machines, create a cluster with `lockstep init`");
         }
         try {
             OwnAddress.requireOutside(self.address());
@@ -162,11 +165,11 @@ public final class Members implements FoundingAnswers.MemberView {
         return made;
     }
 
-    /// Removes a member, once the servers that stay hold its contents: see [RemovalRun]. Its folder is left unchanged;
-    /// its store can never return.
+    /// Removes a member, after the remaining servers have copied its file contents (see [RemovalRun]). The
+    /// member's folder is left unchanged. Its store can never rejoin the cluster.
     ///
-    /// @param isForced whether to go on although the majority or last copies are lost
-    /// @return the losses, each as a clause for people
+    /// @param isForced whether to continue even if the quorum or the last copies of files would be lost
+    /// @return a human-readable clause for each loss
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
@@ -184,27 +187,29 @@ public final class Members implements FoundingAnswers.MemberView {
         return run.losses();
     }
 
-    /// @param command to run on the returning server; empty in a cluster without keys, where its usual command is
-    /// enough
-    /// @param losses  each as a clause for people
-    /// @param advice  on the command, for people
+    /// The result of replacing a member.
+    ///
+    /// @param command the command to run on the returning server. It is empty in a cluster without keys, where
+    ///     the server's usual start command is enough
+    /// @param losses a human-readable clause for each loss
+    /// @param advice a human-readable hint about `command`
     public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
-    /// Removes a node's lost store, so that the node can return with a new one. For a node that does not answer, this
-    /// never refuses.
+    /// Removes a node's lost store from the cluster, so that the node can rejoin with a new store. If the node
+    /// does not respond, the removal is forced.
     ///
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public Replaced replace(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
         if (node.equals(self.node())) {
-            throw new IOException("a node cannot replace itself: ask another one");
+            throw new IOException("a node cannot replace itself: run the command on another member");
         }
         boolean writes = consensus.members().writers().stream()
                 .anyMatch(one -> one.node().equals(node));
         String reader = writes ? " --reader --writes" : " --reader";
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? reader : "";
         Optional<String> advice = Optional.of("changes on " + node
-                        + " will be undone; if they are to be replicated, add --writes to this command")
+                        + " will be reverted; to replicate them instead, add --writes to this command")
                 .filter(_ -> isReader(node) && !writes);
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
                 ? remove(
@@ -216,10 +221,11 @@ public final class Members implements FoundingAnswers.MemberView {
                 advice);
     }
 
-    /// Removes the member that has the newcomer's name, if it is silent: the machine has come back with an empty disk.
-    /// Last copies of contents are given up only if the newcomer is at its address, too.
+    /// Removes the member that has the same name as the newcomer, if that member does not respond. This happens
+    /// when a machine returns with an empty disk. The loss of last copies of files is accepted only if the
+    /// newcomer also has the address of the old member.
     ///
-    /// @throws IOException if the member answers, or no majority does
+    /// @throws IOException if the old member responds, or if no majority responds
     public void vacate(Member newcomer, Departure.Survey survey) throws IOException, InterruptedException {
         Optional<Member> old =
                 member(newcomer.node()).filter(one -> !one.store().equals(newcomer.store()));
@@ -228,7 +234,7 @@ public final class Members implements FoundingAnswers.MemberView {
         }
         NodeId node = newcomer.node();
         if (!survey.answering(List.of(node)).isEmpty() || witness().equals(Optional.of(node))) {
-            throw new IOException("the cluster has a node " + node + ": choose another name with --id");
+            throw new IOException("the cluster already has a node " + node + ": choose another name with --id");
         }
         Address last =
                 addresses.book().address(old.get().store()).orElse(old.get().address());
@@ -239,10 +245,11 @@ public final class Members implements FoundingAnswers.MemberView {
         log.atWarn()
                 .addKeyValue("node", node)
                 .addKeyValue("givenUp", losses)
-                .log("a member has come back without its state, and replaces itself");
+                .log("a member has returned without its state; its old membership was removed so that it can"
+                        + " join again");
     }
 
-    /// Sets the address of a member that cannot announce it itself.
+    /// Sets the address of a member manually, for the case that the member cannot announce its new address.
     public void moved(NodeId node, Address now) throws IOException {
         addresses.correct(required(node).store(), now);
     }
@@ -255,10 +262,11 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public void transferLeadership(NodeId to) throws IOException, InterruptedException {
         if (witness().equals(Optional.of(to))) {
-            throw new IOException(to + " is a witness, and leads only while no server can: name a server");
+            throw new IOException(to
+                    + " is a witness, which is the leader only while no server can be: specify a server");
         }
         if (isReader(to)) {
-            throw new IOException(to + " is a reader, and never leads: name a server");
+            throw new IOException(to + " is a reader and cannot be the leader: specify a server");
         }
         Futures.await(consensus.transferLeadership(required(to)), CHANGE_TIMEOUT);
     }
@@ -267,7 +275,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return readers().stream().anyMatch(reader -> reader.node().equals(node));
     }
 
-    /// Whether a node was a member and is none now. A majority confirms that it has not come back.
+    /// Returns whether a node is a former member. The answer is confirmed with a majority, in case the node has
+    /// rejoined.
     public boolean wasRemoved(NodeId node) throws IOException, InterruptedException {
         if (member(node).isEmpty()) {
             catchUp();
@@ -281,16 +290,16 @@ public final class Members implements FoundingAnswers.MemberView {
 
     Member required(NodeId node) throws IOException {
         return member(node)
-                .orElseThrow(() -> new IOException(node + " is no member; members are "
+                .orElseThrow(() -> new IOException(node + " is not a member; members are "
                         + all().stream().map(member -> member.node().value()).toList()));
     }
 
-    /// Returns once this node's catalog has every commit from before the call.
+    /// Blocks until this node's catalog has applied every entry that was committed before the call.
     void catchUp() throws IOException, InterruptedException {
         awaitApplied(patiently(() -> Futures.await(consensus.readIndex(), READ_TIMEOUT)));
     }
 
-    /// Returns once this node's catalog has applied the command. Retries during an election.
+    /// Proposes a command, and blocks until this node's catalog has applied it. Retries during an election.
     void decide(Command command) throws IOException, InterruptedException {
         awaitApplied(patiently(() -> Futures.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
     }

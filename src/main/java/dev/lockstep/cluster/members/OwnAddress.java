@@ -11,25 +11,27 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the address at which the other servers reach this one, without sending anything.
+/// Determines the address at which the other servers can reach this server, without sending any packets.
 public final class OwnAddress {
     public static final int PORT = 8001;
-    /// An example for messages.
+    /// An example address for use in error messages.
     public static final Address EXAMPLE = new Address("10.0.0.1", PORT);
-    /// Documentation addresses (RFC 5737, RFC 3849): the kernel routes them like the rest of the internet.
+    /// Addresses that are reserved for documentation (RFC 5737, RFC 3849). The kernel routes them like any
+    /// internet address, so they reveal the default route.
     private static final List<String> OUTSIDE = List.of("192.0.2.1", "2001:db8::1");
 
     private OwnAddress() {}
 
-    /// The source address of the default route; without one, the machine's only address.
+    /// Returns the source address of the default route or, if there is no default route, the machine's only
+    /// address.
     ///
-    /// @throws InvalidConfiguration if the machine has no address, or several to choose from
+    /// @throws InvalidConfiguration if the machine has no address, or has several addresses to choose from
     public static Address usual() throws InvalidConfiguration {
         for (String outside : OUTSIDE) {
             InetAddress target = InetAddress.ofLiteral(outside);
-            Optional<InetAddress> wayOut = towards(target);
-            if (wayOut.isPresent()) {
-                return written(wayOut.get());
+            Optional<InetAddress> source = towards(target);
+            if (source.isPresent()) {
+                return written(source.get());
             }
             List<Address> alike = ofThisMachine().stream()
                     .filter(own -> own.getClass().equals(target.getClass()))
@@ -40,18 +42,19 @@ public final class OwnAddress {
             }
             if (!alike.isEmpty()) {
                 throw new InvalidConfiguration("this machine has more than one address, " + alike
-                        + ": name the one at which the other servers reach it, such as --listen " + alike.getFirst());
+                        + ": specify the address at which the other servers can reach it, such as --listen "
+                        + alike.getFirst());
             }
         }
         throw new InvalidConfiguration("this machine has no address at which another server could reach it: connect it"
-                + " to a network, or name the address it will have, such as --listen " + EXAMPLE);
+                + " to a network, or specify the address that it will have, such as --listen " + EXAMPLE);
     }
 
-    /// The source address of the route to another server.
+    /// Returns the source address of the route to another server.
     public static Address towards(Address other) throws InvalidConfiguration {
         return written(towards(lookUp(other.host()))
-                .orElseThrow(() -> new InvalidConfiguration("no way leads from this machine to " + other
-                        + ": check that both are connected to the same network")));
+                .orElseThrow(() -> new InvalidConfiguration("there is no route from this machine to " + other
+                        + ": check that both machines are connected to the same network")));
     }
 
     private static Optional<InetAddress> towards(InetAddress other) {
@@ -83,19 +86,21 @@ public final class OwnAddress {
         }
     }
 
-    /// Omits the interface name unless the address is ambiguous without it.
+    /// Converts an IP address to an [Address]. The interface name is omitted unless the address is ambiguous
+    /// without it.
     private static Address written(InetAddress address) {
         String host = address.getHostAddress().replaceFirst("(^|:)0(:0)+(:|$)", "::");
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);
     }
 
-    /// All addresses of this machine.
+    /// Returns the wildcard address, which covers all addresses of this machine.
     public static Address everywhere(int port) {
         return new Address("0.0.0.0", port);
     }
 
-    /// The address for the socket of a node. A name may lead to a router that forwards the port, or to another
-    /// address tomorrow. So for a name the node listens on all addresses, unless the name means this machine alone.
+    /// Returns the address that a node binds its socket to. A host name may resolve to a router that forwards the
+    /// port, or to a different address later. If `listen` is a host name, the node therefore listens on all
+    /// addresses, unless the name resolves to a loopback address.
     public static Address toBind(Address listen) {
         try {
             InetAddress _ = InetAddress.ofLiteral(listen.host());
@@ -106,7 +111,7 @@ public final class OwnAddress {
         }
     }
 
-    /// Whether this is an IP address of another machine.
+    /// Returns whether `address` is an IP address that does not belong to this machine.
     public static boolean isForeign(Address address) {
         try {
             InetAddress literal = InetAddress.ofLiteral(address.host());
@@ -118,34 +123,36 @@ public final class OwnAddress {
         }
     }
 
-    /// Refuses a host name that resolves to loopback only, such as the machine's own name in Debian's
-    /// `/etc/hosts`. `localhost` and loopback addresses are accepted as intended.
+    /// Refuses a host name that resolves to a loopback address, such as the machine's own name in Debian's
+    /// `/etc/hosts`. `localhost` and literal loopback addresses are accepted, because they are assumed to be
+    /// intentional.
     public static void requireOutside(Address listen) throws InvalidConfiguration {
         InetAddress found = lookUp(listen.host());
         if (found.isLoopbackAddress() && !listen.host().equals("localhost") && !isLiteral(listen.host())) {
-            throw insideOnly(listen, found);
+            throw loopbackOnly(listen, found);
         }
     }
 
-    /// Refuses every loopback address, unless the other server is on this machine too.
+    /// Refuses every loopback address, unless the other server also runs on this machine.
     public static void requireReachable(Address listen, Address from) throws InvalidConfiguration {
         InetAddress other = lookUp(from.host());
         InetAddress found = lookUp(listen.host());
         if (found.isLoopbackAddress() && !other.isLoopbackAddress()) {
-            throw insideOnly(listen, found);
+            throw loopbackOnly(listen, found);
         }
     }
 
-    private static InvalidConfiguration insideOnly(Address listen, InetAddress found) {
+    private static InvalidConfiguration loopbackOnly(Address listen, InetAddress found) {
         String better;
         try {
             better = new Address(usual().host(), listen.port()).toString();
         } catch (InvalidConfiguration unknown) {
             better = EXAMPLE.toString();
         }
-        return new InvalidConfiguration("other servers cannot reach this one at " + listen + ": here that leads to "
-                + found.getHostAddress() + ", which is this machine alone; name its address in the network, such as"
-                + " --listen " + better);
+        return new InvalidConfiguration("other servers cannot reach this server at " + listen
+                + ": on this machine, that address resolves to "
+                + found.getHostAddress()
+                + ", which is a loopback address; specify this machine's network address, such as --listen " + better);
     }
 
     static boolean isIpAddress(Address address) {
@@ -170,7 +177,7 @@ public final class OwnAddress {
             return InetAddress.getByName(host);
         } catch (UnknownHostException unknown) {
             throw new InvalidConfiguration(host + " is not known to the name service of this machine: correct the name,"
-                    + " enter it in /etc/hosts, or write the address instead");
+                    + " add it to /etc/hosts, or use the IP address instead");
         }
     }
 }

@@ -13,12 +13,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Lets the cluster agree to replicate owners by number, by a command or by a node's setting. Thread-safe.
+/// Switches the cluster to replicating file owners by numeric id instead of by name. A command or a node's
+/// setting triggers the switch. Thread-safe.
 public final class OwnerAgreement {
-    /// How long a starting node waits for the reports of the other members.
+    /// How long a starting node waits for the other members to report which log formats they support.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final Members members;
@@ -30,13 +31,16 @@ public final class OwnerAgreement {
         this.catalog = catalog;
     }
 
-    /// Whether this node has applied the agreement.
+    /// Returns whether this node has applied the switch to numeric owners.
     public boolean isByNumber() {
         return catalog.hasOwnerNumbers();
     }
 
-    /// @return false if the cluster had agreed before
-    /// @throws IOException if a member cannot follow, or no majority answers; it is safe to retry
+    /// Switches the cluster to numeric owners.
+    ///
+    /// @return false if the cluster had already switched
+    /// @throws IOException if a member does not support numeric owners, or if no majority responds; it is safe to
+    ///     retry
     public boolean agree() throws IOException, InterruptedException {
         if (!isByNumber()) {
             members.catchUp();
@@ -46,13 +50,14 @@ public final class OwnerAgreement {
         }
         Optional<String> obstacle = obstacle(members.formats());
         if (obstacle.isPresent()) {
-            throw new IOException("owners stay names: " + obstacle.get());
+            throw new IOException("owners are still replicated by name: " + obstacle.get());
         }
         members.decide(new Command.UseOwnerNumbers());
         return true;
     }
 
-    /// Why the agreement may not be proposed now, and the remedy.
+    /// Returns the reason why the switch cannot be proposed now, together with the remedy, or empty if it can be
+    /// proposed.
     static Optional<String> obstacle(Formats formats) {
         if (formats.mayPropose(CommandCodec.OWNER_NUMBERS)) {
             return Optional.empty();
@@ -60,15 +65,16 @@ public final class OwnerAgreement {
         List<Member> older = formats.olderThan(CommandCodec.OWNER_NUMBERS);
         return Optional.of(
                 older.isEmpty()
-                        ? "the build of " + names(formats.behind()) + " is not known; start or remove it first"
-                        : "the build of " + names(older) + " is too old for numbers; upgrade it first");
+                        ? "the version of " + names(formats.behind()) + " is not known; start or remove that node first"
+                        : "the version of " + names(older) + " is too old for numeric owners; upgrade that node first");
     }
 
     private static String names(List<Member> some) {
         return some.stream().map(member -> member.node().value()).collect(Collectors.joining(", "));
     }
 
-    /// The loop of a node with the setting. It ends once the cluster has agreed. Call this before [#first].
+    /// Returns the loop that proposes the switch on a node that is configured for numeric owners. The loop ends
+    /// once the cluster has switched. Call this method before [#first].
     ///
     /// @param tell prints a line on the terminal
     public Periodic.Round asking(Consumer<String> tell) {
@@ -80,7 +86,7 @@ public final class OwnerAgreement {
                     awaitReports();
                 }
             } catch (IOException noMajority) {
-                return Optional.of(LOOK);
+                return Optional.of(POLL_INTERVAL);
             }
             return ask(tell);
         };
@@ -88,7 +94,7 @@ public final class OwnerAgreement {
 
     private void awaitReports() throws InterruptedException {
         Formats formats = members.formats();
-        Polling.every(LOOK)
+        Polling.every(POLL_INTERVAL)
                 .atMost(PATIENCE)
                 .until(() -> formats.mayPropose(CommandCodec.OWNER_NUMBERS)
                         || !formats.olderThan(CommandCodec.OWNER_NUMBERS).isEmpty());
@@ -104,14 +110,15 @@ public final class OwnerAgreement {
             return Optional.of(RETRY);
         }
         if (isAwaited) {
-            obstacle.ifPresent(why -> tell.accept("warning: owners stay names for now: " + why));
+            obstacle.ifPresent(why -> tell.accept("warning: owners are still replicated by name for now: " + why));
         }
         isAwaited = false;
         return obstacle.map(_ -> RETRY);
     }
 
-    /// Holds a loop back until [#asking] has its first answer, so that a new cluster records no file by name.
+    /// Delays the loop `then` until the loop from [#asking] has its first result, so that a new cluster does not
+    /// record the owner of any file by name.
     public Periodic.Round first(Periodic.Round then) {
-        return () -> isAwaited ? Optional.of(LOOK) : then.run();
+        return () -> isAwaited ? Optional.of(POLL_INTERVAL) : then.run();
     }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/// A node's answer to a peer that asks who it is.
+/// A node's answer to a peer that asks for its identity.
 ///
-/// @param store      of the answering node
-/// @param peers      its option `--peers`
-/// @param membership its relation to a cluster
-/// @param cluster    empty if it belongs to none
-/// @param members    of that cluster, as far as the node knows
-/// @param lostStores number of lost stores that the asking node may replace; 0 if it may replace none
+/// @param store the store id of the answering node
+/// @param peers the value of the answering node's `--peers` option
+/// @param membership the answering node's relation to a cluster
+/// @param cluster the id of the answering node's cluster, or empty if it belongs to none
+/// @param members the members of that cluster, as far as the answering node knows them
+/// @param lostStores the number of lost stores that the asking node may replace, or 0 if it may not replace any
 /// @param isReplaced whether the asking store was removed from the cluster
 public record PeerHello(
         StoreId store,
@@ -34,13 +34,13 @@ public record PeerHello(
     }
 
     public enum Membership {
-        /// Has neither state nor marker, so it can found a cluster.
+        /// The node has neither a state nor a folder marker, so it can found a cluster.
         BLANK,
-        /// Its folder has the marker of a cluster that is missing in its state directory.
+        /// The node's folder has the marker of a cluster, but its state directory has no record of that cluster.
         MARKED,
-        /// A member whose log is not running yet.
+        /// The node is a member, but its log is not running yet.
         STARTING,
-        /// A member with a running log, which may lag behind.
+        /// The node is a member and its log is running, although the log may lag behind.
         RUNNING
     }
 
@@ -60,7 +60,8 @@ public record PeerHello(
         return members.stream().filter(member -> member.store().equals(asked)).findFirst();
     }
 
-    /// One line of words, one for the cluster and one for each member.
+    /// Encodes this answer as text: a header line, followed by one line for the cluster and one line for each
+    /// member.
     String encode() {
         String words = store + " " + membership + " " + peers + (mayJoin() ? " " + MAY_JOIN + lostStores : "")
                 + (isReplaced ? " " + REPLACED : "") + "\n";
@@ -71,7 +72,7 @@ public record PeerHello(
         String first = text.lines().findFirst().orElse("");
         List<String> words = Arrays.asList(first.split(" "));
         if (words.size() < 3) {
-            throw new IOException("not an introduction: " + first);
+            throw new IOException("malformed answer to an identity request: " + first);
         }
         try {
             Membership membership = Membership.valueOf(words.get(1));
@@ -85,7 +86,7 @@ public record PeerHello(
                     lostStores(words),
                     words.contains(REPLACED));
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("not an introduction: " + first, malformed);
+            throw new IOException("malformed answer to an identity request: " + first, malformed);
         }
     }
 

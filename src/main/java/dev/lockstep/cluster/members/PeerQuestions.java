@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends requests to the other members. Thread-safe.
 public final class PeerQuestions {
-    /// The call for the status of a member, which every build answers.
+    /// The name of the call that asks a member for its status. Every version supports it.
     public static final String REPORT = "overview.report";
 
     private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
@@ -30,7 +30,8 @@ public final class PeerQuestions {
     private final Supplier<List<Member>> addressees;
     private final Supplier<List<Member>> all;
 
-    /// @param addressees the members that the caller cares about: the servers, the voters, or all with the folder
+    /// @param addressees supplies the members that [#askAll] queries: the servers, the voters, or all members
+    ///     that have the folder
     public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> addressees, Supplier<List<Member>> all) {
         this.self = self;
         this.calls = calls;
@@ -42,7 +43,7 @@ public final class PeerQuestions {
         return addressees.get().stream().map(Member::node).toList();
     }
 
-    /// The other members, including learners.
+    /// Returns the other members, including the learners.
     public List<NodeId> others() {
         return all.get().stream()
                 .map(Member::node)
@@ -58,14 +59,14 @@ public final class PeerQuestions {
         }
     }
 
-    /// Whether a member reports that it has no uncommitted change.
+    /// Returns whether a member reports that it has no uncommitted changes.
     public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
         Wire.NodeReport report = Messages.decode(
                 Wire.NodeReport.parser(), Futures.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
         return report.getPending() == 0 && !report.getIsFindingMore();
     }
 
-    /// See [PeerCalls#carry].
+    /// Makes a call that may transfer a lot of data. See [PeerCalls#carry].
     public CompletableFuture<Bytes> carry(NodeId peer, String method, Bytes request, Duration silenceMax) {
         try {
             return calls.carry(member(peer), method, request, silenceMax);
@@ -74,21 +75,21 @@ public final class PeerQuestions {
         }
     }
 
-    /// @throws IOException if one of the two is not a member
+    /// @throws IOException if this node or the peer is not a member
     public Target target(NodeId peer) throws IOException {
         return Target.of(member(peer));
     }
 
     private Member member(NodeId peer) throws IOException {
         List<Member> members = all.get();
-        // The others refuse calls of a node that is not in their member list yet.
+        // The other members refuse calls from a node that is not in their member list yet.
         if (members.stream().noneMatch(member -> member.store().equals(self.store()))) {
-            throw new IOException(self.node() + " is no member yet");
+            throw new IOException(self.node() + " is not a member yet");
         }
         return members.stream()
                 .filter(member -> member.node().equals(peer))
                 .findFirst()
-                .orElseThrow(() -> new IOException(peer + " is no member"));
+                .orElseThrow(() -> new IOException(peer + " is not a member"));
     }
 
     public Map<NodeId, CompletableFuture<Bytes>> askAll(String method, Bytes request, Duration timeout) {
@@ -101,7 +102,9 @@ public final class PeerQuestions {
         return asked;
     }
 
-    /// @return the answers that arrived in time
+    /// Sends a request to all addressees and waits for them.
+    ///
+    /// @return the answers that arrived before the timeout
     public Map<NodeId, Bytes> answers(String method, Bytes request, Duration timeout) throws InterruptedException {
         Map<NodeId, Bytes> answers = new TreeMap<>();
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one :
@@ -109,7 +112,7 @@ public final class PeerQuestions {
             try {
                 answers.put(one.getKey(), Futures.get(one.getValue()));
             } catch (IOException unreachable) {
-                log.atDebug().addKeyValue("peer", one.getKey()).log("no answer");
+                log.atDebug().addKeyValue("peer", one.getKey()).log("a peer did not answer");
             }
         }
         return answers;

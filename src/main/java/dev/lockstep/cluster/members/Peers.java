@@ -18,9 +18,9 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     }
 
-    /// Parses `node1=host:8001,node2=host:8002`.
+    /// Parses a list of the form `node1=host:8001,node2=host:8002`.
     ///
-    /// @param text null if the option is missing
+    /// @param text the value of `--peers`, or null if the option is missing
     public static Peers parse(@Nullable String text) throws InvalidConfiguration {
         if (text == null || text.isBlank()) {
             throw noneGiven();
@@ -29,7 +29,7 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals < 0) {
-                throw new InvalidConfiguration("not a peer: '" + part + "'; write NODE=HOST:PORT in --peers");
+                throw new InvalidConfiguration("invalid peer: '" + part + "'; write NODE=HOST:PORT in --peers");
             }
             NodeId node;
             Address address;
@@ -37,7 +37,7 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
                 node = new NodeId(part.substring(0, equals).strip());
                 address = Address.typed(part.substring(equals + 1), EXAMPLE);
             } catch (IllegalArgumentException bad) {
-                throw new InvalidConfiguration("not a peer: '" + part + "': " + bad.getMessage());
+                throw new InvalidConfiguration("invalid peer: '" + part + "': " + bad.getMessage());
             }
             if (peers.put(node, address) != null) {
                 throw new InvalidConfiguration("--peers lists " + node + " twice: give every node its own name");
@@ -47,16 +47,17 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
     }
 
     public static InvalidConfiguration noneGiven() {
-        return new InvalidConfiguration("no peers are given: list every member with its address, this node too, as"
-                + " --peers node1=127.0.0.1:8001,node2=127.0.0.1:8002; a cluster of one lists itself alone. A node that was set"
-                + " up by `lockstep init` or `lockstep join` starts with its configuration: --config FILE");
+        return new InvalidConfiguration(
+                "no peers are given: list every member with its address, including this node, as in"
+                + " --peers node1=127.0.0.1:8001,node2=127.0.0.1:8002. In a single-node cluster, list only that node."
+                + " To start a node that was set up by `lockstep init` or `lockstep join`, use --config FILE");
     }
 
-    /// @throws IllegalArgumentException if the node is missing
+    /// @throws IllegalArgumentException if the node is not one of the peers
     public Address of(NodeId node) {
         Address address = addresses.get(node);
         if (address == null) {
-            throw new IllegalArgumentException(node + " is not among its peers");
+            throw new IllegalArgumentException(node + " is not in the list of peers");
         }
         return address;
     }
@@ -65,7 +66,7 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
         return addresses.keySet().stream().map(NodeId::value).collect(Collectors.joining(","));
     }
 
-    /// The form that [#parse] reads, without blanks.
+    /// Returns the peers in the format that [#parse] reads, without spaces.
     @Override
     public String toString() {
         return addresses.entrySet().stream()

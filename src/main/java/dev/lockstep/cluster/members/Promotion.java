@@ -19,12 +19,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Adds an admitted node to the member list: first as a learner, which receives every entry, then as a voter once
-/// its folder is complete, unless it is a reader. Resumes after a restart. One thread runs the rounds.
+/// Adds an admitted node to the member list. The node first becomes a learner, which receives every log entry.
+/// Once its folder is complete it becomes a voter, unless it is a reader. The process resumes after a restart.
+/// One thread runs all rounds.
 public final class Promotion {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
     private static final Duration RETRY = Duration.ofMillis(100);
-    /// Remembered, so that members that refuse in turn do not fill the log.
+    /// The maximum number of printed messages that are remembered. Suppressing repeats keeps the output short
+    /// when several members refuse the node in turn.
     private static final int LINES_MAX = 64;
 
     private final Member self;
@@ -39,14 +41,14 @@ public final class Promotion {
 
     /// The folder of the node that joins.
     public interface Newcomer {
-        /// Whether it has every commit up to the end of the catch-up.
+        /// Returns whether every commit up to the end of the catch-up has been written to the folder.
         boolean hasPlacedAll();
 
-        /// Called once that is so, before the node asks for its vote.
+        /// Called once the folder is complete, before the node asks to become a voter.
         void joined() throws IOException;
     }
 
-    /// @param known members to ask while this node's log has no member list
+    /// @param known the members to ask as long as this node's log has no member list
     public Promotion(
             Member self,
             JoinTerms.Duty duty,
@@ -64,14 +66,15 @@ public final class Promotion {
         this.tell = tell;
     }
 
-    /// Whether this node is a voter, or a learner whose folder has been complete since this start.
+    /// Returns whether this node is a voter, or a learner whose folder has become complete since the node
+    /// started.
     public boolean hasJoined() {
         return hasJoined || isIn(consensus.members().voters());
     }
 
-    /// Takes the next step towards the node's place in the member list.
+    /// Takes the next step towards the node's final role in the member list.
     ///
-    /// @return the pause before the next round; empty once the node has that place
+    /// @return the pause before the next round, or empty once the node has its final role
     public Optional<Duration> round() throws InterruptedException {
         MemberList now = consensus.members();
         if (isIn(now.voters())) {
@@ -95,7 +98,7 @@ public final class Promotion {
             folder.joined();
             return true;
         } catch (IOException unwritten) {
-            tellOnce("the end of joining cannot be recorded: " + unwritten.getMessage());
+            tellOnce("cannot record that this node has finished joining: " + unwritten.getMessage());
             return false;
         }
     }
@@ -104,7 +107,7 @@ public final class Promotion {
         return MemberList.has(members, self.store());
     }
 
-    /// Asks the members in turn until one succeeds.
+    /// Sends the request to one member after the other, until a member accepts it.
     private void ask(String method) throws InterruptedException {
         List<Target> asked = new ArrayList<>(known);
         consensus.members().voters().stream()

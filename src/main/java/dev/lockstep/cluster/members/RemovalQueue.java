@@ -8,22 +8,23 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Decides whether a removal has to wait for the one that the catalog holds. A removal is under way until its member is
-/// gone, and a renewal of a key until the new key has its vote.
+/// Decides whether a removal has to wait for the removal that is currently recorded in the catalog. A removal is
+/// in progress until its member has left the member list. A key rotation is in progress until the node votes with
+/// its new key.
 ///
-/// The time limits let the next removal go on after one that was interrupted. No safety depends on them: a removal that
-/// was overtaken fails its next step in the catalog, or at the leader.
+/// The time limits allow the next removal to proceed after an interrupted one. Safety does not depend on them: if
+/// a removal has been superseded, the catalog or the leader rejects its next step.
 ///
-/// @param answers asks a member whether it is there
-/// @param unchanged for how long the caller has seen this record
+/// @param answers checks whether a member responds
+/// @param unchanged how long the caller has seen the record `current` without a change
 record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
-    /// Longer than any step of a removal takes.
+    /// The time after which an unchanged removal counts as interrupted. No step of a removal takes this long.
     static final Duration STEP_MAX = Duration.ofSeconds(30);
-    /// For a node to start again with its new key.
+    /// The time that a node is given to restart with its new key.
     static final Duration RETURN_MAX = Duration.ofSeconds(60);
 
     /// @param next the removal that wants to begin
-    /// @return the reason why it has to wait, as a clause for people
+    /// @return a human-readable clause that says why `next` has to wait, or empty if it may begin
     Optional<String> obstacle(VoterRemoval next) {
         if (current.stage() == VoterRemoval.Stage.GIVEN_UP) {
             return Optional.empty();

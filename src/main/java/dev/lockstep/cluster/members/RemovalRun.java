@@ -25,22 +25,28 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out the removal of one member, in rounds that never wait for the log. One thread runs them.
+/// Removes one member from the cluster, in rounds that never block on the log. One thread runs all rounds.
 ///
-/// 1. It waits for its turn ([RemovalQueue]), and enters itself into the catalog as the current [VoterRemoval].
-/// 2. The servers that stay count and copy the contents of a voter, for up to 20 s ([Departure]).
-/// 3. It bars the store, unless another removal has taken over meanwhile; then it begins again.
-/// 4. It hands over leadership, and has the leader change the members, if all voters that it counted on still vote.
+/// 1. The run waits for its turn (see [RemovalQueue]), and records itself in the catalog as the current
+///    [VoterRemoval].
+/// 2. If the member is a voter, the remaining servers count and copy its file contents for up to 20 s (see
+///    [Departure]).
+/// 3. The run permanently bars the member's store. If another removal has taken over in the meantime, the run
+///    starts again instead.
+/// 4. The run transfers leadership if necessary, and asks the leader to change the member list. The leader does
+///    so only if all voters that the run relied on are still voters.
 ///
-/// While a member cannot read log format 6, removals are not entered, and only the check of the leader orders them.
+/// As long as any member cannot read log format 6, removals are not recorded in the catalog, and only the
+/// leader's check serializes them.
 public final class RemovalRun {
     private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(70);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /// For the count that names the losses of a forced removal.
+    /// How long a forced removal waits for the servers to count and copy file contents, so that it can report its
+    /// losses.
     private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration RETRY = Duration.ofMillis(200);
-    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final Context context;
     private final Consensus consensus;
@@ -49,15 +55,15 @@ public final class RemovalRun {
     private final VoterRemoval own;
     private final long orderedNanos;
     private @Nullable Phase next = this::catchUp;
-    /// The record in the catalog when this run read it last.
+    /// The removal that was recorded in the catalog when this run last read it.
     private Optional<VoterRemoval.Recorded> seen = Optional.empty();
     private long seenSinceNanos;
     private List<String> losses = List.of();
 
-    /// The node on which the removal is ordered.
+    /// The environment of the node on which the removal was requested.
     ///
     /// @param isRecorded whether all members can read [Command.StepRemoval]
-    /// @param clock monotonic, nanoseconds
+    /// @param clock a monotonic clock in nanoseconds
     public record Context(
             NodeId self,
             Consensus consensus,
@@ -66,9 +72,12 @@ public final class RemovalRun {
             boolean isRecorded,
             LongSupplier clock) {}
 
-    /// @param isForced whether to go on although the majority or last copies are lost
-    /// @param renewal is called just before the store is barred
-    /// @param isTrial whether to end before that, still holding the turn
+    /// A request to remove a member.
+    ///
+    /// @param isForced decides whether to continue even if the quorum or the last copies of files would be lost
+    /// @param renewal called just before the store is barred
+    /// @param isTrial whether to stop before the store is barred, without giving up the turn in the
+    ///     [RemovalQueue]
     public record Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
         public Order(Member leaving, Predicate<Departure> isForced) {
             this(leaving, isForced, Optional::empty, false);
@@ -77,13 +86,13 @@ public final class RemovalRun {
 
     @FunctionalInterface
     public interface Renewal {
-        /// @return the store with which the node returns; empty if it leaves permanently
+        /// @return the store with which the node will rejoin, or empty if the node leaves permanently
         Optional<StoreId> successor() throws IOException;
     }
 
-    /// The cluster cannot do without a member.
+    /// Thrown when a removal is refused because the cluster still needs the member.
     static final class Needed extends IOException {
-        /// With the way out, for people.
+        /// A human-readable reason for the refusal, including the remedy.
         final String reason;
 
         private Needed(NodeId node, String reason) {
@@ -94,9 +103,9 @@ public final class RemovalRun {
 
     @FunctionalInterface
     private interface Phase {
-        /// Sets the next phase, unless this one is to be repeated.
+        /// Runs this phase. Unless the phase has to be repeated, it sets the next phase.
         ///
-        /// @return the pause before that
+        /// @return the pause before the next phase runs
         Duration run() throws IOException, InterruptedException;
     }
 
@@ -110,8 +119,10 @@ public final class RemovalRun {
         this.orderedNanos = context.clock().getAsLong();
     }
 
-    /// @return the pause before the next round; empty once the member is gone
-    /// @throws IOException if the removal is refused, or cannot be made now; it is safe to order it again
+    /// Runs phases until one of them has to wait.
+    ///
+    /// @return the pause before the next round, or empty once the member has been removed
+    /// @throws IOException if the removal is refused or cannot be made now; it is safe to request it again
     public Optional<Duration> round() throws IOException, InterruptedException {
         while (next != null) {
             Duration pause = next.run();
@@ -122,12 +133,12 @@ public final class RemovalRun {
         return Optional.empty();
     }
 
-    /// The accepted losses, each as a clause for people.
+    /// Returns a human-readable clause for each loss that the removal has accepted.
     public List<String> losses() {
         return losses;
     }
 
-    // --- the turn ---
+    // --- waiting for other removals ---
 
     private Duration catchUp() throws IOException {
         requireAnotherServer();
@@ -137,10 +148,11 @@ public final class RemovalRun {
     private void requireAnotherServer() throws IOException {
         MemberList members = consensus.members();
         if (members.all().equals(List.of(leaving))) {
-            throw new IOException(leaving.node() + " is the only member: to end the cluster, stop it");
+            throw new IOException(leaving.node()
+                    + " is the only member and cannot be removed: to shut down the cluster, stop the node");
         }
         if (members.servers().equals(List.of(leaving))) {
-            throw new IOException(leaving.node() + " is the only member with the folder: let another server in first");
+            throw new IOException(leaving.node() + " is the only member with the folder: add another server first");
         }
     }
 
@@ -151,7 +163,7 @@ public final class RemovalRun {
         Optional<String> obstacle = context.isRecorded() ? obstacle() : Optional.empty();
         if (obstacle.isPresent() && hasPassed(orderedNanos, QUEUE_PATIENCE)) {
             throw new IOException(leaving.node() + " stays a member for now, because " + obstacle.get()
-                    + " and members change one at a time: repeat the command later");
+                    + " and membership changes are made one at a time: repeat the command later");
         }
         if (obstacle.isPresent()) {
             return RETRY;
@@ -166,7 +178,7 @@ public final class RemovalRun {
             seen = now;
             seenSinceNanos = context.clock().getAsLong();
         }
-        // A successor that has been removed is not waited for.
+        // If the successor store of a key rotation has itself been removed, there is no reason to wait for it.
         return now.map(VoterRemoval.Recorded::removal)
                 .filter(current -> current.successor()
                         .filter(store -> isBarred(current.node(), store))
@@ -186,7 +198,8 @@ public final class RemovalRun {
                 Duration.ofNanos(context.clock().getAsLong() - seenSinceNanos));
     }
 
-    /// Replaces the record that this run has seen last. If another run came first, this one waits for its turn again.
+    /// Replaces the removal record that this run last read from the catalog. If another run has replaced the
+    /// record first, this run waits for its turn again.
     private Duration record(VoterRemoval removal, Phase done) {
         return decide(
                 new Command.StepRemoval(
@@ -201,7 +214,7 @@ public final class RemovalRun {
                 });
     }
 
-    // --- the contents ---
+    // --- counting and copying file contents ---
 
     private Duration beginSurvey() {
         long logIndex = context.catalog().appliedIndex();
@@ -216,7 +229,7 @@ public final class RemovalRun {
         }
         if (members.servers().equals(List.of(leaving))) {
             return giveUp(
-                    new Needed(leaving.node(), "it is the only member with the folder. Let another server in first"));
+                    new Needed(leaving.node(), "it is the only member with the folder. Add another server first"));
         }
         Departure departure = Departure.survey(members, leaving, logIndex, context.survey());
         boolean isForced = order.isForced().test(departure);
@@ -235,20 +248,21 @@ public final class RemovalRun {
                 leaving.node(),
                 "without it, " + String.join("; ", losses)
                         + (departure.isPreparing()
-                                ? ". The servers go on copying: repeat the command later"
+                                ? ". The other servers are still copying its files: repeat the command later"
                                 : ". See lockstep status")));
     }
 
     private Duration giveUp(IOException refusal) throws IOException {
         if (context.isRecorded()) {
-            // If this is lost, the next removal waits for the time limit.
+            // The result is ignored. If this proposal is lost, the next removal waits until the time limit
+            // expires.
             var _ = consensus.propose(CommandCodec.encode(
                     new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
         }
         throw refusal;
     }
 
-    // --- the change ---
+    // --- changing the member list ---
 
     private Duration bar(List<StoreId> staying) throws IOException {
         if (order.isTrial()) {
@@ -304,7 +318,8 @@ public final class RemovalRun {
         return whenApplied(() -> consensus.propose(CommandCodec.encode(command)), applied);
     }
 
-    /// Continues once this node's catalog has the log index that a request returns.
+    /// Continues with the phase `applied` once this node's catalog has applied the log index that the request
+    /// returns.
     private Duration whenApplied(Supplier<CompletableFuture<Long>> request, Phase applied) {
         return retried(request, this::isGone, call -> {
             long beganNanos = context.clock().getAsLong();
@@ -315,15 +330,15 @@ public final class RemovalRun {
                 if (hasPassed(beganNanos, CALL_TIMEOUT)) {
                     throw new IOException(context.self() + " is still catching up: repeat the command later");
                 }
-                return context.catalog().appliedIndex() >= call.resultNow() ? then(applied) : LOOK;
+                return context.catalog().appliedIndex() >= call.resultNow() ? then(applied) : POLL_INTERVAL;
             });
         });
     }
 
-    /// Repeats a request that fails, as during an election.
+    /// Retries a request that fails, for example during an election.
     ///
-    /// @param isPointless whether a failure is final
-    /// @param ended receives the last call
+    /// @param isPointless whether to stop retrying after a failure
+    /// @param ended receives the last attempt
     private <T> Duration retried(
             Supplier<CompletableFuture<T>> request,
             BooleanSupplier isPointless,
@@ -343,7 +358,7 @@ public final class RemovalRun {
             }
             long sinceNanos = failingSinceNanos.orElseGet(context.clock());
             if (hasPassed(sinceNanos, PATIENCE)) {
-                // Throws the failure.
+                // The call has failed, so awaiting it throws its exception.
                 var _ = Futures.await(call, Duration.ZERO);
             }
             next = () -> attempt(request, isPointless, ended, OptionalLong.of(sinceNanos));
@@ -355,9 +370,10 @@ public final class RemovalRun {
         long beganNanos = context.clock().getAsLong();
         return then(() -> {
             if (hasPassed(beganNanos, CALL_TIMEOUT)) {
-                call.completeExceptionally(new IOException("not done in " + CALL_TIMEOUT.toSeconds() + " s"));
+                call.completeExceptionally(new IOException("the request timed out after " + CALL_TIMEOUT.toSeconds()
+                        + " s"));
             }
-            return call.isDone() ? then(ended) : LOOK;
+            return call.isDone() ? then(ended) : POLL_INTERVAL;
         });
     }
 

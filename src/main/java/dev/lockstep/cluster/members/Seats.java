@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps three voters among the machines of `lockstep up`. These join as readers that write, and ask for a seat
-/// whenever one is free. The leader gives out one at a time, so no more than three vote. Thread-safe.
+/// Keeps the number of voters at three in a cluster that was set up with `lockstep up`. Additional machines join
+/// as writing readers, and ask to become voters whenever there are fewer than three. The leader promotes one
+/// reader at a time, so there are never more than three voters. Thread-safe.
 public final class Seats {
     public static final String ASK = "seat.ask";
     public static final int VOTERS = 3;
@@ -31,12 +32,12 @@ public final class Seats {
     private final PeerCalls calls;
     private final AtomicBoolean isGiving = new AtomicBoolean();
 
-    /// The node that waits for a seat.
+    /// A reader that is waiting to become a voter.
     public interface Applicant {
-        /// See [Promotion#hasJoined].
+        /// Returns whether the node has finished joining. See [Promotion#hasJoined].
         boolean hasJoined();
 
-        /// Called once it votes.
+        /// Called once the node has become a voter.
         void seated() throws IOException;
     }
 
@@ -46,7 +47,8 @@ public final class Seats {
         this.calls = calls;
     }
 
-    /// A server that is still catching up has its seat already.
+    /// Returns whether there are fewer than three voters. A server that is still catching up already counts as a
+    /// voter.
     static boolean isAnyFree(MemberList members) {
         return members.voters().size()
                         + members.learners().size()
@@ -54,9 +56,9 @@ public final class Seats {
                 < VOTERS;
     }
 
-    /// Asks the leader for a seat if one is free.
+    /// Asks the leader to promote this node if there are fewer than three voters.
     ///
-    /// @return the pause before the next round; empty once this node votes
+    /// @return the pause before the next round, or empty once this node is a voter
     public Optional<Duration> round(Applicant applicant) throws InterruptedException {
         MemberList now = consensus.members();
         try {
@@ -78,21 +80,23 @@ public final class Seats {
         return Optional.of(ROUND);
     }
 
-    /// Answers [#ASK].
+    /// Answers a reader's [#ASK] request by promoting the reader to a voter.
     public Bytes answer(StoreId caller) throws IOException {
         try {
             var _ = Futures.await(give(caller), CHANGE_TIMEOUT);
             return Bytes.EMPTY;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
+            throw new IOException("the node is stopping", interrupted);
         }
     }
 
-    /// @return completes once the reader votes
+    /// Promotes the calling reader if this node is the leader and there are fewer than three voters.
+    ///
+    /// @return a future that completes once the reader is a voter
     public CompletableFuture<Void> give(StoreId caller) {
         if (!isGiving.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(new IOException("another reader is taking a seat"));
+            return CompletableFuture.failedFuture(new IOException("another reader is being promoted to a voter"));
         }
         MemberList now = consensus.members();
         return now.readers().stream()
@@ -101,7 +105,8 @@ public final class Seats {
                         && self.node().equals(consensus.status().leader()))
                 .findFirst()
                 .map(reader -> consensus.change(new MemberChange(reader, MemberChange.Standing.VOTER)))
-                .orElseGet(() -> CompletableFuture.failedFuture(new IOException(self.node() + " has no seat to give")))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException(self.node()
+                        + " cannot promote this reader to a voter now")))
                 .whenComplete((_, _) -> isGiving.set(false));
     }
 }

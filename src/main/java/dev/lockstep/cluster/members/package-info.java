@@ -1,5 +1,7 @@
-/// Membership of the cluster: founding, identity, joining, members and their addresses. In: a node's home and the
-/// administrator's commands. Out: the identity that starts the log, and calls to the other members.
+/// Manages the membership of the cluster: the identity, key and folder marker of this node, the admission,
+/// promotion and removal of members, and their addresses. In: a node's state directory and folder, calls from
+/// other nodes, and the administrator's commands. Out: the identity with which the node starts the log,
+/// membership changes, and calls to the other members.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `consensus.ratis`, `consensus.transport`, `folder`,
 /// `folder.metadata`, `ignore`, `linux`, `state` and `wire`.

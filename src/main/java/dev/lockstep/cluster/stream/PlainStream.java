@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 
 /// A connection without encryption.
 public final class PlainStream implements Stream {
-    /// Long, because a receiver may wait for free space on its disk.
+    /// The write timeout is long, because a receiver may be waiting for free disk space.
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final SocketChannel socket;
     private final Watchdog reads;
     private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
 
-    /// @param socket      connected, in blocking mode; closed with this stream
-    /// @param readTimeout the longest silence during a read
+    /// @param socket a connected socket in blocking mode, which is closed together with this stream
+    /// @param readTimeout the maximum time without any data during a read
     public PlainStream(SocketChannel socket, Duration readTimeout) {
         this.socket = socket;
         this.reads = new Watchdog(readTimeout);
@@ -60,8 +60,8 @@ public final class PlainStream implements Stream {
         void run() throws IOException;
     }
 
-    /// A blocking socket has no timeout of its own, so the socket is closed to end an action. Many short actions share
-    /// one timer.
+    /// Enforces a timeout by closing the socket, because a blocking socket has no timeout of its own. Many short
+    /// reads or writes share one timer.
     private final class Watchdog {
         private final Duration timeout;
         private volatile long movedNanos;
@@ -82,7 +82,8 @@ public final class PlainStream implements Stream {
             try {
                 action.run();
             } catch (IOException failed) {
-                throw isExpired() ? new IOException("silent for " + timeout.toSeconds() + " s", failed) : failed;
+                throw isExpired() ? new IOException("the connection timed out after " + timeout.toSeconds()
+                        + " s", failed) : failed;
             } finally {
                 end();
             }
@@ -121,7 +122,7 @@ public final class PlainStream implements Stream {
         try {
             socket.close();
         } catch (IOException broken) {
-            // The connection is not used any more.
+            // The error does not matter, because the connection is no longer used.
         }
     }
 }

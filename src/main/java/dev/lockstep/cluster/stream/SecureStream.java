@@ -13,21 +13,21 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// A connection with TLS. Each system call reads or writes several TLS records, which halves the cost of the
-/// calls.
+/// system calls.
 public final class SecureStream implements Stream {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private final PlainStream line;
+    private final PlainStream plain;
     private final SSLEngine engine;
     private final Admission admission;
     private final Runnable release;
 
-    /// Of the buffers; null if they are on the heap.
+    /// The native memory of the buffers, or null if the buffers are on the heap.
     private final @Nullable Arena memory;
 
-    /// Native memory must not be freed during a read or a write, so these are counted. The open stream counts as one.
-    /// Guarded by this.
+    /// The reference count of the native memory, which must not be freed during a read or a write. The open
+    /// stream counts as one user, and each read or write counts as another. Guarded by `this`.
     private int users = 1;
 
     private boolean isClosed;
@@ -37,15 +37,15 @@ public final class SecureStream implements Stream {
     private final ByteBuffer opened;
     private final ByteBuffer sent;
 
-    /// The engine of one stream.
+    /// The TLS engine of one stream.
     ///
-    /// @param isNative      whether the engine is faster with direct buffers
-    /// @param bufferRecords how many TLS records one system call may read or write, at least 2
-    /// @param release       frees the engine; run once, when the stream is closed and no longer in use
+    /// @param isNative whether the engine is faster with direct buffers
+    /// @param bufferRecords the number of TLS records that one system call may read or write, at least 2
+    /// @param release frees the engine. It runs once, when the stream is closed and no longer in use
     public record Tls(SSLEngine engine, boolean isNative, int bufferRecords, Runnable release) {}
 
-    /// Checked before each write, because a connection may stay open after the other node was removed from the
-    /// cluster.
+    /// An authorization check that runs before each write, because a connection may stay open after the other
+    /// node was removed from the cluster.
     @FunctionalInterface
     public interface Admission {
         /// @param session holds the certificate of the other side
@@ -56,9 +56,9 @@ public final class SecureStream implements Stream {
     /// Runs the TLS handshake, in which both sides prove their keys.
     ///
     /// @throws IOException if the key of either side is not accepted; the stream is then closed
-    @SuppressWarnings("MustBeClosedChecker") // the arena lives as long as the stream, whose close frees it
-    public SecureStream(PlainStream line, Tls tls, Admission admission) throws IOException {
-        this.line = line;
+    @SuppressWarnings("MustBeClosedChecker") // The arena lives as long as the stream, and close() frees it.
+    public SecureStream(PlainStream plain, Tls tls, Admission admission) throws IOException {
+        this.plain = plain;
         this.engine = tls.engine();
         this.admission = admission;
         this.release = tls.release();
@@ -66,11 +66,11 @@ public final class SecureStream implements Stream {
         int recordBytes = engine.getSession().getPacketBufferSize();
         this.received = buffer(memory, tls.bufferRecords() * recordBytes).flip();
         this.sent = buffer(memory, tls.bufferRecords() * recordBytes);
-        // BoringSSL's engine requires space for the encrypted record.
+        // BoringSSL's engine requires the output buffer to be as large as the encrypted record.
         this.opened = buffer(memory, Math.max(recordBytes, engine.getSession().getApplicationBufferSize()))
                 .flip();
         try {
-            line.reading(this::prove);
+            plain.reading(this::prove);
         } catch (IOException | RuntimeException failed) {
             close();
             throw failed;
@@ -111,7 +111,7 @@ public final class SecureStream implements Stream {
 
     @Override
     public void read(ByteBuffer target) throws IOException {
-        use(() -> line.reading(() -> decrypt(target)));
+        use(() -> plain.reading(() -> decrypt(target)));
     }
 
     private void decrypt(ByteBuffer target) throws IOException {
@@ -136,12 +136,13 @@ public final class SecureStream implements Stream {
         SSLEngineResult result = engine.unwrap(received, target);
         while (result.getStatus() == Status.BUFFER_UNDERFLOW) {
             if (!needsBytes(result.getHandshakeStatus())) {
-                // BoringSSL has continued the handshake with bytes that it had taken before.
+                // BoringSSL has continued the handshake with bytes that it had buffered earlier, so no read is
+                // needed.
                 return;
             }
             received.compact();
             try {
-                line.readSome(received);
+                plain.readSome(received);
             } finally {
                 received.flip();
             }
@@ -182,7 +183,7 @@ public final class SecureStream implements Stream {
     }
 
     private void flush() throws IOException {
-        line.write(sent.flip());
+        plain.write(sent.flip());
         sent.clear();
     }
 
@@ -215,7 +216,7 @@ public final class SecureStream implements Stream {
 
     @Override
     public void close() {
-        line.close();
+        plain.close();
         synchronized (this) {
             if (isClosed) {
                 return;

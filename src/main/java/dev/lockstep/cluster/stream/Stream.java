@@ -3,7 +3,8 @@ package dev.lockstep.cluster.stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A connection to another node. Calls block. Used by one thread at a time; any thread may close it.
+/// A connection to another node. The methods block. Only one thread at a time may use a stream, but any thread
+/// may close it.
 public interface Stream extends AutoCloseable {
     /// Reads until the buffer is full.
     ///
@@ -11,7 +12,7 @@ public interface Stream extends AutoCloseable {
     /// @throws IOException          if the connection breaks or the other side is too slow
     void read(ByteBuffer target) throws IOException;
 
-    /// Sends the rest of the buffer.
+    /// Sends the remaining bytes of the buffer.
     ///
     /// @throws IOException if the connection breaks or the other side is too slow
     void write(ByteBuffer source) throws IOException;

@@ -1,5 +1,5 @@
-/// Connections that carry raw bytes, with or without TLS. In: a connected socket. Out: full buffers, in order.
-/// Independent of members and contents.
+/// Connections that carry raw bytes, with or without TLS. In: a connected socket. Out: completely filled buffers,
+/// in order. This package knows nothing about members or file contents.
 @NullMarked
 package dev.lockstep.cluster.stream;
 

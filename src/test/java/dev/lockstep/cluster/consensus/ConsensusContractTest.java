@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What every implementation of the [Consensus] port holds.
+/// The contract that every implementation of the [Consensus] interface must fulfil.
 public abstract class ConsensusContractTest {
     protected static final long SNAPSHOT_TRIGGER_ENTRIES = 60;
     protected static final long PRESERVED_ENTRIES = 10;
@@ -36,7 +36,7 @@ public abstract class ConsensusContractTest {
     private Member two;
     private Member three;
 
-    /// Nodes that cut their log by the limits above.
+    /// Opens a cluster whose nodes compact their logs according to the limits above.
     protected abstract LogCluster open(Path home) throws IOException;
 
     @BeforeEach
@@ -74,7 +74,8 @@ public abstract class ConsensusContractTest {
         return asked.get().join();
     }
 
-    /// Pipelined; proposed again, in order, from the first that failed on.
+    /// Proposes the commands in a pipeline. After a failure, the commands from the first failed one onward are
+    /// proposed again in order.
     private void proposeAll(Member member, List<String> commands) {
         List<CompletableFuture<Long>> proposals = new ArrayList<>();
         AtomicInteger done = new AtomicInteger();
@@ -102,11 +103,12 @@ public abstract class ConsensusContractTest {
         return commands;
     }
 
-    /// All have what is committed now, and the same of it.
+    /// Waits until the members have applied everything that is currently committed, and checks that their commits
+    /// are identical.
     private void awaitSame(Member... members) {
         long last = readUntilAnswered(members[0]);
         cluster.await(
-                "all have what is committed",
+                "all nodes have applied all commits",
                 () -> Arrays.stream(members)
                         .allMatch(member -> cluster.state(member).appliedIndex() >= last));
         for (Member member : members) {
@@ -170,7 +172,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void successfulProposalStandsInTheLogAtTheIndexAnswered() {
+    void successfulProposalIsInTheLogAtTheReturnedIndex() {
         for (Member member : cluster.founders()) {
             long logIndex = proposeUntilCommitted(member, "of " + member.node());
             awaitSame(one, two, three);
@@ -181,9 +183,9 @@ public abstract class ConsensusContractTest {
         }
     }
 
-    /// Also after all nodes have read their logs again.
+    /// The large commands must also survive a restart, in which all nodes read their logs again.
     @Test
-    void logTakesCommandsUpToTheLimitAndRefusesLargerOnes() throws IOException {
+    void logAcceptsCommandsUpToTheSizeLimitAndRefusesLargerCommands() throws IOException {
         Member leader = leader();
         Member follower = followers().getFirst();
         List<String> taken = new ArrayList<>();
@@ -196,7 +198,7 @@ public abstract class ConsensusContractTest {
             assertThat(cluster.ended("the proposal", cluster.log(member).propose(tooLarge)))
                     .isCompletedExceptionally();
         }
-        assertThat(leader()).as("nobody had to step down").isEqualTo(leader);
+        assertThat(leader()).as("the leader did not step down").isEqualTo(leader);
         for (Member member : cluster.founders()) {
             cluster.stop(member);
         }
@@ -209,7 +211,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void proposalsOfOneNodeStayInTheOrderProposed() {
+    void proposalsOfOneNodeAreCommittedInOrder() {
         List<CompletableFuture<Long>> proposals = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             for (Member member : cluster.founders()) {
@@ -227,7 +229,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void readIndexCoversWhatWasCommittedBefore() {
+    void readIndexCoversAllEarlierCommits() {
         for (Member writer : cluster.founders()) {
             long logIndex = proposeUntilCommitted(writer, "of " + writer.node());
             for (Member reader : cluster.founders()) {
@@ -249,7 +251,8 @@ public abstract class ConsensusContractTest {
         CompletableFuture<Long> read = cluster.log(alone).readIndex();
         assertThat(cluster.ended("the proposal", proposal)).isCompletedExceptionally();
         assertThat(cluster.ended("the read", read)).isCompletedExceptionally();
-        cluster.await("it knows", () -> !cluster.log(alone).status().hasQuorum());
+        cluster.await(
+                "the isolated node reports that it has no quorum", () -> !cluster.log(alone).status().hasQuorum());
         assertThat(cluster.state(alone).tape()).isEqualTo(before);
 
         for (Member other : cluster.founders()) {
@@ -257,16 +260,17 @@ public abstract class ConsensusContractTest {
                 cluster.start(other);
             }
         }
-        // The failed one may have come through after all; again does no harm.
+        // The failed proposal may have been committed after all. Proposing it again does no harm.
         proposeUntilCommitted(alone, "to nobody");
         awaitSame(one, two, three);
         assertThat(cluster.state(alone).commands().stream().distinct())
                 .containsExactlyInAnyOrder("founded", "to nobody");
     }
 
-    /// The answer of a moment ago is no proof of now: the others may have elected another leader since.
+    /// A recent confirmation does not prove current leadership, because the other nodes may have elected a new
+    /// leader since then.
     @Test
-    void readThatWasJustAnsweredIsNotAnsweredAgainWithoutMajority() throws IOException {
+    void readFailsWithoutMajorityEvenRightAfterASuccessfulRead() throws IOException {
         Member alone = leader();
         readUntilAnswered(alone);
         readUntilAnswered(alone);
@@ -278,7 +282,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void aFollowerGoesOnWhenTheLeaderIsGone() throws IOException {
+    void followersKeepCommittingAfterTheLeaderStops() throws IOException {
         Member old = leader();
         List<Member> others = followers();
         cluster.stop(old);
@@ -289,7 +293,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void restartedNodeGetsWhatItMissed() throws IOException {
+    void restartedNodeReceivesMissedCommits() throws IOException {
         Member away = followers().getFirst();
         Member here = leader();
         cluster.stop(away);
@@ -300,7 +304,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void commitsSeenBeforeComeAgainAfterRestartOfAllAndChangeNothing() throws IOException {
+    void replayedCommitsChangeNothingAfterAllNodesRestart() throws IOException {
         proposeAll(one, commands("seen", 20));
         awaitSame(one, two, three);
         List<Commit> before = cluster.state(one).tape();
@@ -317,16 +321,16 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void logIsCutAndANodeThatWasAwayGetsASnapshot() throws IOException {
+    void nodeThatWasOfflineDuringCompactionReceivesASnapshot() throws IOException {
         Member away = followers().getFirst();
         cluster.stop(away);
         Member here = leaderAmongRunning(away);
-        // The snapshot is larger than a message between nodes may be.
+        // These commands make the snapshot larger than the maximum size of a message between nodes.
         proposeAll(here, commands("large".repeat(180_000), 6));
         proposeAll(here, commands("many", MORE_THAN_THE_LOG_KEEPS));
         for (Member member : cluster.founders()) {
             if (!member.equals(away)) {
-                awaitCut(member, here);
+                awaitCompacted(member, here);
             }
         }
         cluster.start(away);
@@ -337,28 +341,30 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void logIsNotCutBeforeItsContentsStandWithoutIt() throws IOException {
+    void logIsNotCompactedBeforeASyncPointSucceeds() throws IOException {
         cluster.state(two).refuseSyncPoints();
-        // One that falls behind what the leader keeps would get a snapshot.
+        // The commands are proposed in small batches, because a node that falls behind the leader's log would
+        // receive a snapshot.
         List<String> commands = commands("many", MORE_THAN_THE_LOG_KEEPS);
         for (int from = 0; from < commands.size(); from += FEWER_THAN_THE_LOG_KEEPS) {
             proposeAll(one, commands.subList(from, from + FEWER_THAN_THE_LOG_KEEPS));
             awaitSame(one, two);
         }
-        awaitCut(one, one);
+        awaitCompacted(one, one);
         awaitSame(one, two, three);
         assertThat(cluster.log(two).status().snapshotIndex()).isEqualTo(-1);
         assertThat(cluster.firstKeptIndex(two)).isLessThanOrEqualTo(1);
 
-        // More comes again now than a snapshot waits for, into a state that is ahead of it.
+        // After the restart, more entries are replayed than it takes to trigger a snapshot, while the state is
+        // still ahead of the replay.
         cluster.stop(two);
         cluster.start(two);
-        awaitCut(two, two);
+        awaitCompacted(two, two);
         awaitSame(one, two, three);
     }
 
     @Test
-    void whatCannotBeReadIsNotTaken() {
+    void unreadableCommandIsRefused() {
         for (Member member : cluster.founders()) {
             assertThat(cluster.ended("the proposal", cluster.log(member).propose(Bytes.EMPTY)))
                     .isCompletedExceptionally();
@@ -370,7 +376,7 @@ public abstract class ConsensusContractTest {
     @Test
     void nodeThatLostItsStateStartsFromItsOwnSnapshot() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
-        awaitCut(two, one);
+        awaitCompacted(two, one);
         cluster.stop(two);
         cluster.startFrom(two, 0);
         proposeUntilCommitted(one, "after");
@@ -402,9 +408,10 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.state(away).installed()).isEqualTo(1);
     }
 
-    /// A finished snapshot counts with the next entry.
-    private void awaitCut(Member member, Member writer) {
-        cluster.await("the log of " + member + " is cut", () -> {
+    /// Waits until the member has compacted its log. Keeps proposing, because a finished snapshot takes effect
+    /// only with the next entry.
+    private void awaitCompacted(Member member, Member writer) {
+        cluster.await("the log of " + member + " is compacted", () -> {
             var _ = cluster.ended("one more", cluster.log(writer).propose(Bytes.utf8("one more")));
             return cluster.log(member).status().snapshotIndex() > SNAPSHOT_TRIGGER_ENTRIES
                     && cluster.firstKeptIndex(member) > SNAPSHOT_TRIGGER_ENTRIES;
@@ -420,15 +427,15 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void memberIsReplacedByOneWithANewStoreOnAnIdleCluster() throws IOException {
+    void memberCanBeReplacedWithANewStoreOnAnIdleCluster() throws IOException {
         replaceAMember();
     }
 
     @Test
-    void newStoreGetsASnapshotWhereTheLogIsCut() throws IOException {
+    void newStoreReceivesASnapshotIfTheLogWasCompacted() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         for (Member member : cluster.founders()) {
-            awaitCut(member, one);
+            awaitCompacted(member, one);
         }
         assertThat(cluster.state(replaceAMember()).installed()).isEqualTo(1);
     }
@@ -448,7 +455,7 @@ public abstract class ConsensusContractTest {
         change(here, fresh, Standing.LEARNER);
         change(here, fresh, Standing.VOTER);
         cluster.await(
-                "all know the new members",
+                "all nodes know the new members",
                 () -> after.stream()
                         .allMatch(member -> cluster.log(member)
                                         .members()
@@ -467,7 +474,7 @@ public abstract class ConsensusContractTest {
                 .isCompleted();
     }
 
-    /// A node that installs a snapshot has no member list for a moment, and asks to be admitted again.
+    /// A node that installs a snapshot briefly has no member list, and therefore asks to be admitted again.
     @Test
     void aVoterThatAsksToBecomeALearnerKeepsItsVote() {
         Member here = leader();
@@ -476,12 +483,12 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void leadershipIsHandedOver() {
+    void leadershipCanBeTransferred() {
         Member next = followers().getFirst();
         CompletableFuture<Void> handed = cluster.log(one).transferLeadership(next);
         assertThat(cluster.ended("the transfer", handed)).isCompleted();
         cluster.await(
-                "it leads",
+                "all nodes know the new leader",
                 () -> cluster.founders().stream()
                         .allMatch(member ->
                                 next.node().equals(cluster.log(member).status().leader())));

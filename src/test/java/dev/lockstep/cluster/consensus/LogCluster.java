@@ -10,26 +10,27 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/// Three founding nodes on one log, and those that come to it. Used by one test thread.
+/// A test cluster of three founding nodes that share one log, plus any nodes that join later. Only one test
+/// thread may use it.
 public abstract class LogCluster implements AutoCloseable {
     private final Map<StoreId, TapeState> states = new HashMap<>();
     private final Map<StoreId, Consensus> logs = new HashMap<>();
 
-    /// The members at first; none is running at first.
+    /// Returns the founding members. None of them is running initially.
     public abstract List<Member> founders();
 
-    /// Another store of the node, at the same address.
+    /// Returns the same node at the same address, but with a different store id.
     public Member withNewStore(Member member) {
         long number = Long.parseLong(member.store().value(), 16) + 0x100;
         return new Member(member.node(), new StoreId("%016x".formatted(number)), member.address());
     }
 
-    /// Starts the node with what it had on its disk and in its state.
+    /// Starts the node with the log and the state that it had when it stopped.
     public void start(Member member) throws IOException {
         startFrom(member, Long.MAX_VALUE);
     }
 
-    /// As the process had been killed when it had made durable what it had up to `logIndex`, at least.
+    /// Starts the node as if it had been killed when its state was durable only up to `logIndex`.
     public void startFrom(Member member, long logIndex) throws IOException {
         states.put(member.store(), state(member).upTo(logIndex));
         logs.put(member.store(), open(member, state(member)));
@@ -50,12 +51,12 @@ public abstract class LogCluster implements AutoCloseable {
         return states.computeIfAbsent(member.store(), _ -> new TapeState());
     }
 
-    /// Lets the cluster work until the fact holds.
+    /// Runs the cluster until the condition is true.
     ///
-    /// @throws AssertionError if it takes too long
+    /// @throws AssertionError if the wait times out
     public abstract void await(String fact, Callable<Boolean> look);
 
-    /// Lets the cluster work until there is an answer.
+    /// Runs the cluster until the future has completed, and returns the future.
     public <T> CompletableFuture<T> ended(String what, CompletableFuture<T> question) {
         await(what + " is answered", question::isDone);
         return question;
@@ -65,7 +66,7 @@ public abstract class LogCluster implements AutoCloseable {
         await(what + " are answered", () -> questions.stream().allMatch(CompletableFuture::isDone));
     }
 
-    /// The first index in the log on the node's disk, after what was cut.
+    /// Returns the first log index that remains on the node's disk after compaction.
     public abstract long firstKeptIndex(Member member) throws IOException;
 
     protected abstract Consensus open(Member member, TapeState state) throws IOException;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-/// A state that keeps every commit that took effect, in order, and notes what the log did to it. Any thread.
+/// A replicated state for tests. It keeps every applied commit in order, and records the calls that the log
+/// makes. Thread-safe.
 public final class TapeState implements ReplicatedState {
     private final List<Commit> tape = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
@@ -27,7 +28,7 @@ public final class TapeState implements ReplicatedState {
     private volatile boolean isInstalling;
     private volatile int paddingBytes;
 
-    /// The state as a crash may leave it: what came after `logIndex` is gone.
+    /// Returns a copy of this state as a crash could leave it, without the commits after `logIndex`.
     public synchronized TapeState upTo(long logIndex) {
         TapeState cut = new TapeState();
         tape.stream().filter(commit -> commit.logIndex() <= logIndex).forEach(cut.tape::add);
@@ -48,12 +49,12 @@ public final class TapeState implements ReplicatedState {
         return List.copyOf(failures);
     }
 
-    /// How many commits came that had taken effect before.
+    /// Returns the number of commits that were delivered again after they had already been applied.
     public synchronized int repeated() {
         return repeated;
     }
 
-    /// How often a snapshot took the place of the state.
+    /// Returns how many times a snapshot has replaced the state.
     public synchronized int installed() {
         return installed;
     }
@@ -82,12 +83,12 @@ public final class TapeState implements ReplicatedState {
 
     private void handed(long logIndex) {
         if (logIndex < lastHandedIndex) {
-            throw new IllegalStateException(logIndex + " after " + lastHandedIndex);
+            throw new IllegalStateException("log index " + logIndex + " was delivered after index " + lastHandedIndex);
         }
         lastHandedIndex = logIndex;
     }
 
-    /// Of the newest snapshot that was begun.
+    /// Returns the log index of the most recently started snapshot.
     public synchronized long pinnedIndex() {
         return pinnedIndex;
     }
@@ -142,7 +143,7 @@ public final class TapeState implements ReplicatedState {
         return lines;
     }
 
-    /// Appends that many zeros to each snapshot from now on.
+    /// Pads each future snapshot with the given number of zero bytes.
     public void padSnapshots(int bytes) {
         paddingBytes = bytes;
     }
@@ -163,13 +164,13 @@ public final class TapeState implements ReplicatedState {
         installed++;
     }
 
-    /// Snapshots take long to be loaded, until the latch that is returned is released.
+    /// Blocks the loading of snapshots until the returned latch is released.
     public synchronized CountDownLatch holdInstalls() {
         installsMay = new CountDownLatch(1);
         return installsMay;
     }
 
-    /// Whether a snapshot is being loaded.
+    /// Returns whether a snapshot is being loaded.
     public boolean isInstalling() {
         return isInstalling;
     }
@@ -177,18 +178,19 @@ public final class TapeState implements ReplicatedState {
     @Override
     public synchronized CompletableFuture<Void> syncPoint(long logIndex) {
         if (logIndex < pinnedIndex) {
-            failures.add(new IllegalStateException("the state of " + pinnedIndex + " as a snapshot of " + logIndex));
+            failures.add(new IllegalStateException("the state at index " + pinnedIndex
+                    + " was used for a snapshot of index " + logIndex));
         }
         return refusesSyncPoints ? CompletableFuture.failedFuture(new IOException("no sync point")) : syncPoints;
     }
 
-    /// What was committed stands on this node without the log when what is returned is completed.
+    /// Delays all sync points until the returned future is completed.
     public synchronized CompletableFuture<Void> holdSyncPoints() {
         syncPoints = new CompletableFuture<>();
         return syncPoints;
     }
 
-    /// What was committed does not stand on this node without the log.
+    /// Makes all sync points fail, as if the commits could not be made durable outside of the log.
     public synchronized void refuseSyncPoints() {
         refusesSyncPoints = true;
     }

@@ -11,19 +11,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A [CongestionWindow] on a simulated line with a rate, a delay, a queue in the router and a loss, on a virtual clock.
+/// Tests a [CongestionWindow] on a simulated link with a virtual clock. The link has a bandwidth, a latency, a
+/// router queue and packet loss.
 final class LineSimulationTest {
     private static final int PACKET_BYTES = 1400;
     private static final long SECOND = 1_000_000_000;
 
     private final VirtualTime time = new VirtualTime();
-    private final PeerLine line = new PeerLines(time::nowNanos).to(new NodeId("far"));
-    private final CongestionWindow window = line.contents();
+    private final PeerLine link = new PeerLines(time::nowNanos).to(new NodeId("far"));
+    private final CongestionWindow window = link.contents();
     private final Random random = new Random(53);
     private long bytesPerSecond;
     private long roundTripNanos;
     private double loss;
-    /// When the router will have sent its queue.
+    /// The time at which the router's queue will be empty.
     private long freeNanos;
 
     private long deliveredUpToNanos;
@@ -35,11 +36,12 @@ final class LineSimulationTest {
         bytesPerSecond = kilobits * 125L;
         roundTripNanos = millis * 1_000_000L;
         loss = lost;
-        line.measured(Duration.ofMillis(millis));
+        link.measured(Duration.ofMillis(millis));
         fill();
     }
 
-    /// A lost packet crosses the line again a round trip later, and holds back all behind it, as in TCP.
+    /// Sends flights until the window is full. As in TCP, a lost packet is retransmitted one round trip later,
+    /// and delays all packets behind it.
     private void fill() {
         while (window.hasRoom()) {
             CongestionWindow.Flight flight = window.begin(partBytes > 0 ? partBytes : window.partBytes());
@@ -61,7 +63,7 @@ final class LineSimulationTest {
         }
     }
 
-    /// @return the share of the line's rate that was used
+    /// @return the fraction of the link's bandwidth that was used
     private double run(int seconds) {
         long before = deliveredBytes;
         longestQueueNanos = 0;
@@ -80,7 +82,7 @@ final class LineSimulationTest {
         "100000,30,120",
         "100000,100,120"
     })
-    void lineIsFullAndItsQueueIsShort(int kilobits, int millis, int queueMillisMax) {
+    void windowSaturatesTheLinkAndKeepsTheRouterQueueShort(int kilobits, int millis, int queueMillisMax) {
         open(kilobits, millis, 0);
         double _ = run(10);
 
@@ -91,7 +93,7 @@ final class LineSimulationTest {
     }
 
     @Test
-    void fastLineIsFullWithinTwoSeconds() {
+    void fastLinkIsSaturatedWithinTwoSeconds() {
         open(100_000, 100, 0);
         double _ = run(2);
 
@@ -99,7 +101,7 @@ final class LineSimulationTest {
     }
 
     @Test
-    void lostPacketsDoNotCloseTheWindow() {
+    void packetLossDoesNotCollapseTheWindow() {
         open(10_000, 30, 0.01);
         double _ = run(10);
 
@@ -107,7 +109,7 @@ final class LineSimulationTest {
     }
 
     @Test
-    void windowFollowsTheLineDownAndUp() {
+    void windowAdaptsToFallingAndRisingBandwidth() {
         open(100_000, 30, 0);
         double _ = run(5);
 
@@ -121,9 +123,9 @@ final class LineSimulationTest {
         assertThat(run(5)).isGreaterThan(0.95);
     }
 
-    /// As the entries of the log, which cannot be split.
+    /// Log entries cannot be split, so a single flight can be larger than the window.
     @Test
-    void flightsLargerThanTheWindowTravelOneAtATime() {
+    void flightsLargerThanTheWindowAreSentOneAtATime() {
         partBytes = 256 << 10;
         open(1_000, 100, 0);
         double _ = run(10);
@@ -133,7 +135,7 @@ final class LineSimulationTest {
     }
 
     @Test
-    void largeFlightsFollowEachOtherWhereAPauseWouldCount() {
+    void largeFlightsArePipelinedIfWaitingWouldWasteBandwidth() {
         partBytes = 256 << 10;
         open(10_000, 100, 0);
         double _ = run(10);
@@ -142,7 +144,7 @@ final class LineSimulationTest {
     }
 
     @Test
-    void lineThatCarriesNothingIsStalled() {
+    void linkThatDeliversNothingIsReportedAsStalled() {
         open(10_000, 30, 0);
         double _ = run(5);
 

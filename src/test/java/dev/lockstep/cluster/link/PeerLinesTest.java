@@ -13,11 +13,11 @@ final class PeerLinesTest {
     private static final NodeId C = new NodeId("c");
 
     private long nowNanos;
-    private final PeerLines lines = new PeerLines(() -> nowNanos);
+    private final PeerLines links = new PeerLines(() -> nowNanos);
 
     private void far(NodeId peer, int bytesPerSecond) {
-        lines.to(peer).measured(Duration.ofMillis(30));
-        CongestionWindow window = lines.to(peer).contents();
+        links.to(peer).measured(Duration.ofMillis(30));
+        CongestionWindow window = links.to(peer).contents();
         CongestionWindow.Flight flight = window.begin(bytesPerSecond);
         nowNanos += 1_000_000_000;
         window.arrived(flight);
@@ -25,56 +25,56 @@ final class PeerLinesTest {
     }
 
     @Test
-    void oneShortRoundTripMakesAPeerNear() {
-        PeerLine line = lines.to(A);
-        line.measured(Duration.ofMillis(200));
-        assertThat(line.isFar()).isTrue();
+    void oneShortRoundTripMarksAPeerAsLowLatency() {
+        PeerLine link = links.to(A);
+        link.measured(Duration.ofMillis(200));
+        assertThat(link.isFar()).isTrue();
 
-        line.measured(Duration.ofMillis(1));
-        line.measured(Duration.ofMillis(900));
+        link.measured(Duration.ofMillis(1));
+        link.measured(Duration.ofMillis(900));
 
-        assertThat(line.isFar()).isFalse();
+        assertThat(link.isFar()).isFalse();
     }
 
     @Test
-    void nearComesBeforeFastAndFastBeforeThin() {
+    void sourcesAreOrderedByLowLatencyFirstThenByBandwidth() {
         far(A, 100_000);
         far(B, 1_000_000);
 
-        assertThat(lines.bestSourceFirst(List.of(A, B, C))).containsExactly(C, B, A);
+        assertThat(links.bestSourceFirst(List.of(A, B, C))).containsExactly(C, B, A);
     }
 
     @Test
-    void slowPeerComesLastForAWhile() {
-        lines.to(A).markSlow();
-        assertThat(lines.bestSourceFirst(List.of(A, B))).containsExactly(B, A);
+    void slowPeerIsTemporarilyRankedLast() {
+        links.to(A).markSlow();
+        assertThat(links.bestSourceFirst(List.of(A, B))).containsExactly(B, A);
 
         nowNanos += Duration.ofMinutes(1).toNanos();
 
-        assertThat(lines.bestSourceFirst(List.of(A, B))).containsExactly(A, B);
+        assertThat(links.bestSourceFirst(List.of(A, B))).containsExactly(A, B);
     }
 
     @Test
-    void sourceIsLeftOnlyForAClearlyBetterOne() {
+    void downloadSwitchesOnlyToAClearlyBetterSource() {
         far(A, 100_000);
         far(B, 150_000);
-        assertThat(lines.isBetterSource(B, A, true, true)).isFalse();
-        assertThat(lines.isBetterSource(C, A, false, true)).isTrue();
-        assertThat(lines.isBetterSource(A, C, true, true))
-                .as("a far one for a near one")
+        assertThat(links.isBetterSource(B, A, true, true)).isFalse();
+        assertThat(links.isBetterSource(C, A, false, true)).isTrue();
+        assertThat(links.isBetterSource(A, C, true, true))
+                .as("a high-latency source does not replace a low-latency source")
                 .isFalse();
 
         far(B, 300_000);
 
-        assertThat(lines.isBetterSource(B, A, false, true)).isTrue();
-        assertThat(lines.isBetterSource(B, A, false, false))
-                .as("for a small content")
+        assertThat(links.isBetterSource(B, A, false, true)).isTrue();
+        assertThat(links.isBetterSource(B, A, false, false))
+                .as("switching is not worthwhile for a small file")
                 .isFalse();
     }
 
     @Test
-    void limitSpacesPartsAndEndsAtOnce() {
-        RateLimit limit = lines.sending();
+    void rateLimitPacesTransfersAndCanBeLiftedImmediately() {
+        RateLimit limit = links.sending();
         limit.set(100_000);
         assertThat(limit.take(50_000)).isZero();
         assertThat(limit.take(50_000)).hasMillis(500);
@@ -82,7 +82,7 @@ final class PeerLinesTest {
 
         nowNanos += Duration.ofHours(1).toNanos();
         assertThat(limit.take(100_000)).isZero();
-        assertThat(limit.take(100_000)).as("a pause saves nothing up").hasMillis(1000);
+        assertThat(limit.take(100_000)).as("an idle period does not build up a burst allowance").hasMillis(1000);
 
         limit.set(0);
         assertThat(limit.take(100_000)).isZero();

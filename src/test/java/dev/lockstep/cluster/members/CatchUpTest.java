@@ -31,10 +31,10 @@ final class CatchUpTest {
         assertThat(done).isOne();
     }
 
-    /// The first entry of a log changes nothing in a catalog, but a majority has to hold it before a leader may
-    /// fail.
+    /// The first entry of a log does not change the catalog, but a majority must have that entry before the
+    /// cluster can survive the failure of its leader.
     @Test
-    void emptyLogIsBehind() throws InterruptedException {
+    void nodeWithEmptyLogHasNotCaughtUp() throws InterruptedException {
         log.appliedIndex = -1;
         log.committed = CompletableFuture.completedFuture(0L);
         assertBehind();
@@ -43,7 +43,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void whatIsAppliedHasToBeHandedToTheFolder() throws InterruptedException {
+    void nodeCatchesUpOnlyAfterFolderHasProcessedAppliedEntries() throws InterruptedException {
         log.appliedIndex = 7;
         log.committed = CompletableFuture.completedFuture(7L);
         handledIndex = 6;
@@ -55,7 +55,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void withoutLeaderItAsksAgain() throws InterruptedException {
+    void commitIndexIsRequestedAgainIfNoLeaderIsKnown() throws InterruptedException {
         log.committed = CompletableFuture.failedFuture(new IOException("no leader is known"));
         assertBehind();
         log.committed = CompletableFuture.completedFuture(0L);
@@ -84,7 +84,7 @@ final class CatchUpTest {
 
         @Override
         public CompletableFuture<Long> propose(Bytes command) {
-            throw new AssertionError("nothing is proposed");
+            throw new AssertionError("catching up must not propose commands");
         }
 
         @Override
@@ -94,12 +94,12 @@ final class CatchUpTest {
 
         @Override
         public CompletableFuture<Void> change(MemberChange change) {
-            throw new AssertionError("members stay");
+            throw new AssertionError("catching up must not change the members");
         }
 
         @Override
         public CompletableFuture<Void> transferLeadership(Member to) {
-            throw new AssertionError("the leader stays");
+            throw new AssertionError("catching up must not transfer the leadership");
         }
 
         @Override

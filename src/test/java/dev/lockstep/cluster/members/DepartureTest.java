@@ -35,7 +35,7 @@ final class DepartureTest {
     }
 
     @Test
-    void memberLeavesIfTheOthersHoldEverything() {
+    void memberMayLeaveIfOtherServersHaveAllFiles() {
         for (Departure departure : List.of(ofC(ALL_HELD, A, B, C), ofC(ALL_HELD, A, B))) {
             assertThat(departure.isPreparing()).isFalse();
             assertThat(departure.losses()).isEmpty();
@@ -43,31 +43,31 @@ final class DepartureTest {
     }
 
     @Test
-    void majorityOfThoseWhoStayHasToAnswer() {
+    void majorityOfRemainingVotersMustRespond() {
         Departure departure = ofC(Holdings.UNKNOWN, A, C);
         assertThat(departure.isPreparing()).isFalse();
-        assertThat(departure.losses()).containsExactly("no change can be agreed until b answers again");
+        assertThat(departure.losses()).containsExactly("no change can be committed until b answers again");
     }
 
     @Test
-    void lastCopiesAreNamed() {
+    void filesWhoseLastCopyWouldBeLostAreListed() {
         Departure departure = ofC(new Holdings(10, 3, 3, List.of("film", "an old version of a")), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses())
-                .containsExactly("no other server that answers holds film, an old version of a and 1 more");
+                .containsExactly("no other reachable server has a copy of film, an old version of a and 1 more");
     }
 
     @Test
-    void furtherCopiesAreAwaitedButNoLoss() {
+    void missingRedundantCopiesDelayRemovalButAreNotALoss() {
         Departure departure = ofC(new Holdings(10, 3, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).isEmpty();
     }
 
     @Test
-    void countFromBeforeTheOrderProvesNothing() {
+    void countFromBeforeTheRemovalRequestIsNotTrusted() {
         Departure departure = ofC(new Holdings(9, 0, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
-        assertThat(departure.losses()).containsExactly("b cannot say yet which files only c holds");
+        assertThat(departure.losses()).containsExactly("b cannot report yet which files are stored only on c");
     }
 }

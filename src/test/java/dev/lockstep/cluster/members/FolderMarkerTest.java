@@ -29,76 +29,77 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The marker is no file where it need not be one. It comes back where it was, and nowhere else.
-@SuppressWarnings("NullAway.Init") // made before each test
+/// Tests that the marker is an extended attribute wherever possible, and that a lost marker is restored only in
+/// its original directory.
+@SuppressWarnings("NullAway.Init") // The fields are initialized before each test.
 final class FolderMarkerTest {
     private static final RelativePath STAGED = RelativePath.of(".lockstep/staged");
 
     @TempDir
     private Path home;
 
-    private Path place;
+    private Path folderPath;
     private Path hidden;
     private FolderMarker marker;
 
     @BeforeEach
     void make() throws IOException {
-        place = Files.createDirectories(home.resolve("folder"));
+        folderPath = Files.createDirectories(home.resolve("folder"));
         hidden = Files.createDirectories(home.resolve("state"));
         marker = new FolderMarker(
                 new UUID(1, 2), new NodeId("node1"), new StoreId("00112233445566ff"), Optional.of(hidden));
     }
 
     private UserDefinedFileAttributeView attributes() {
-        return Files.getFileAttributeView(place, UserDefinedFileAttributeView.class);
+        return Files.getFileAttributeView(folderPath, UserDefinedFileAttributeView.class);
     }
 
     @Test
-    void markerIsNoFile() throws Exception {
-        assertThat(FolderMarker.read(place)).isEmpty();
-        assertThat(FolderMarker.isIn(place)).isFalse();
-        marker.write(new DurableFiles(), place, hidden);
-        assertThat(FolderMarker.read(place)).contains(marker);
-        assertThat(FolderMarker.isIn(place)).isTrue();
-        assertThat(place).isEmptyDirectory();
+    void markerCreatesNoFileInTheFolder() throws Exception {
+        assertThat(FolderMarker.read(folderPath)).isEmpty();
+        assertThat(FolderMarker.isIn(folderPath)).isFalse();
+        marker.write(new DurableFiles(), folderPath, hidden);
+        assertThat(FolderMarker.read(folderPath)).contains(marker);
+        assertThat(FolderMarker.isIn(folderPath)).isTrue();
+        assertThat(folderPath).isEmptyDirectory();
     }
 
     @Test
     void stateDirectoryOfAnotherFolderIsRecognized() throws Exception {
-        marker.write(new DurableFiles(), place, hidden);
-        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
+        marker.write(new DurableFiles(), folderPath, hidden);
+        assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isFalse();
 
         writeIdentity(marker.cluster(), marker.node());
-        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isFalse();
+        assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isFalse();
 
         writeIdentity(new UUID(3, 4), marker.node());
-        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
+        assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isTrue();
 
         writeIdentity(marker.cluster(), new NodeId("node2"));
-        assertThat(FolderMarker.isOfAnotherNode(place, hidden)).isTrue();
+        assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isTrue();
     }
 
-    /// With another store than the marker has, as after a kill during the renewal of a key.
+    /// Writes an identity whose store id differs from the marker's, as after a crash during a key rotation.
     private void writeIdentity(UUID cluster, NodeId node) throws IOException {
         Member self = new Member(node, new StoreId("ffeeddccbbaa9988"), new Address("127.0.0.1", 8001));
         new Identity(cluster, self, List.of(self), 0).write(new DurableFiles(), hidden);
     }
 
-    /// A kill may leave the attribute beside the file.
+    /// A crash during the conversion may leave both the attribute and the file.
     @Test
-    void fileOfAnOlderBuildBecomesAnAttribute() throws Exception {
+    void markerFileOfOlderVersionIsConvertedToAnAttribute() throws Exception {
         String old = "# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
                 + "cluster " + marker.cluster() + "\nnode node1\nstore 00112233445566ff\n";
         for (String name : List.of(".lockstep", ".lockstep/marker")) {
-            Path file = place.resolve(name);
+            Path file = folderPath.resolve(name);
             Files.createDirectories(Objects.requireNonNull(file.getParent()));
             Files.writeString(file, old);
             for (int kills = 0; kills < 2; kills++) {
-                assertThat(FolderMarker.read(place))
+                assertThat(FolderMarker.read(folderPath))
                         .contains(new FolderMarker(marker.cluster(), marker.node(), marker.store(), Optional.empty()));
-                marker.write(new DurableFiles(), place, hidden);
+                marker.write(new DurableFiles(), folderPath, hidden);
                 assertThat(file).doesNotExist();
-                assertThat(FolderMarker.read(place)).contains(marker);
+                assertThat(FolderMarker.read(folderPath)).contains(marker);
                 Files.writeString(file, old);
             }
             Files.delete(file);
@@ -106,16 +107,16 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerComesBackInTheSameDirectoryOnly() throws Exception {
-        marker.write(new DurableFiles(), place, hidden);
-        try (FolderRoot folder = NativeFolderRoot.open(place);
+    void markerIsRestoredOnlyInItsOriginalDirectory() throws Exception {
+        marker.write(new DurableFiles(), folderPath, hidden);
+        try (FolderRoot folder = NativeFolderRoot.open(folderPath);
                 FolderRoot state = NativeFolderRoot.open(hidden)) {
             MarkerKeeper keeper = new MarkerKeeper(marker, folder, state, List.of());
             attributes().delete("lockstep");
             keeper.restore();
-            assertThat(FolderMarker.read(place)).contains(marker);
+            assertThat(FolderMarker.read(folderPath)).contains(marker);
 
-            // As `cp -a` brings it from the folder of another node.
+            // This simulates `cp -a` copying the marker from the folder of another node.
             new FolderMarker(
                             marker.cluster(),
                             new NodeId("other"),
@@ -123,55 +124,56 @@ final class FolderMarkerTest {
                             Optional.empty())
                     .write(folder, state);
             keeper.restore();
-            assertThat(FolderMarker.read(place)).contains(marker);
+            assertThat(FolderMarker.read(folderPath)).contains(marker);
 
             attributes().delete("lockstep");
-            Files.move(place, home.resolve("away"));
+            Files.move(folderPath, home.resolve("away"));
             keeper.restore();
-            Files.createDirectory(place);
+            Files.createDirectory(folderPath);
             keeper.restore();
-            assertThat(FolderMarker.read(place)).isEmpty();
+            assertThat(FolderMarker.read(folderPath)).isEmpty();
             assertThat(FolderMarker.read(home.resolve("away"))).isEmpty();
         }
     }
 
-    /// Where the staged files are in the folder, whoever empties it removes them too.
+    /// If the staged files are stored inside the folder, a user who empties the folder also removes their
+    /// directory.
     @Test
-    void directoriesOfStagedFilesComeBack() throws Exception {
-        marker.write(new DurableFiles(), place, hidden);
-        try (FolderRoot folder = NativeFolderRoot.open(place)) {
+    void deletedStagingDirectoriesAreRecreated() throws Exception {
+        marker.write(new DurableFiles(), folderPath, hidden);
+        try (FolderRoot folder = NativeFolderRoot.open(folderPath)) {
             MarkerKeeper keeper = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
             assertThat(folder.isMarked()).isTrue();
             keeper.restore();
-            assertThat(place.resolve(".lockstep/staged")).isEmptyDirectory();
-            assertThat(Files.getPosixFilePermissions(place.resolve(".lockstep")))
+            assertThat(folderPath.resolve(".lockstep/staged")).isEmptyDirectory();
+            assertThat(Files.getPosixFilePermissions(folderPath.resolve(".lockstep")))
                     .hasSize(3);
-            Files.delete(place.resolve(".lockstep/staged"));
+            Files.delete(folderPath.resolve(".lockstep/staged"));
             keeper.restore();
-            assertThat(place.resolve(".lockstep/staged")).isEmptyDirectory();
+            assertThat(folderPath.resolve(".lockstep/staged")).isEmptyDirectory();
         }
     }
 
     @Test
-    void markerIsAFileWhereTheFileSystemHasNoAttributes() throws Exception {
-        try (FolderRoot folder = withoutAttributes(place);
+    void markerIsAFileIfTheFileSystemHasNoExtendedAttributes() throws Exception {
+        try (FolderRoot folder = withoutAttributes(folderPath);
                 FolderRoot state = withoutAttributes(hidden)) {
             MarkerKeeper beside = new MarkerKeeper(marker, folder, state, List.of());
             MarkerKeeper inside = new MarkerKeeper(marker, folder, folder, List.of(FolderRoot.HIDDEN, STAGED));
-            Path file = place.resolve(".lockstep");
+            Path file = folderPath.resolve(".lockstep");
             for (int removals = 0; removals < 2; removals++) {
                 assertThat(folder.isMarked()).isFalse();
                 beside.restore();
                 assertThat(file).isRegularFile();
                 assertThat(folder.isMarked()).isTrue();
-                assertThat(FolderMarker.read(place)).contains(marker);
+                assertThat(FolderMarker.read(folderPath)).contains(marker);
                 Files.delete(file);
             }
             inside.restore();
             assertThat(file.resolve("marker")).isRegularFile();
             assertThat(file).isDirectoryNotContaining("glob:**.new");
             assertThat(folder.isMarked()).isTrue();
-            assertThat(FolderMarker.read(place)).contains(marker);
+            assertThat(FolderMarker.read(folderPath)).contains(marker);
             assertThat(attributes().list()).isEmpty();
         }
     }
@@ -183,7 +185,7 @@ final class FolderMarkerTest {
                 new WithoutAttributes(NativeFolderRoot.open(directory)));
     }
 
-    /// A real root on a file system that is taken for a poorer one.
+    /// Wraps a real folder root to simulate a file system without extended attributes.
     private record WithoutAttributes(FolderRoot root) implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {

@@ -50,7 +50,7 @@ final class FormatsTest {
     }
 
     @Test
-    void aNewFormatWaitsUntilEveryMemberHasReportedIt() {
+    void newFormatIsUsedOnlyAfterEveryMemberReportsSupport() {
         assertThat(formats.mayPropose(1)).isTrue();
         assertThat(formats.mayPropose(2)).isFalse();
         formats.reported(WEB2.store(), 2);
@@ -61,13 +61,13 @@ final class FormatsTest {
         formats.reported(WEB3.store(), 2);
         assertThat(formats.mayPropose(2)).isTrue();
 
-        // It runs an older version again.
+        // The member has been downgraded to an older version.
         formats.reported(WEB2.store(), 0);
         assertThat(formats.mayPropose(2)).isFalse();
     }
 
     @Test
-    void marksAreLeftOutUntilEveryMemberReadsThem() {
+    void marksAreOmittedUntilEveryMemberSupportsThem() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void largerProposalsWaitUntilEveryMemberReadsThem() {
+    void largerProposalsAreUsedOnlyIfEveryMemberSupportsThem() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -103,7 +103,7 @@ final class FormatsTest {
         assertThat(CommandCodec.decode(Bytes.wrap(larger.clone()))).isPresent();
         larger[1] = 3;
         assertThat(CommandCodec.decode(Bytes.wrap(larger)))
-                .as("garbage, as it was to older builds")
+                .as("a large proposal in format 3 is invalid, as it is for older versions")
                 .isEmpty();
     }
 
@@ -113,12 +113,12 @@ final class FormatsTest {
     }
 
     @Test
-    void ownerNumbersWaitForEveryMemberAndOnlyThenKeepOlderNewcomersOut() {
+    void numericOwnersNeedAllMembersUpgradedAndThenExcludeOlderVersions() {
         assertThat(OwnerAgreement.obstacle(formats))
-                .contains("the build of web2 is not known; start or remove it first");
+                .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
         assertThat(OwnerAgreement.obstacle(formats))
-                .contains("the build of web2 is too old for numbers; upgrade it first");
+                .contains("the version of web2 is too old for numeric owners; upgrade that node first");
         formats.reported(WEB2.store(), CommandCodec.OWNER_NUMBERS);
         assertThat(OwnerAgreement.obstacle(formats)).isEmpty();
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
@@ -128,8 +128,8 @@ final class FormatsTest {
     }
 
     @Test
-    void aNewcomerMustReadWhatAnyMemberMayPropose() {
-        // The other member may know already that all read it.
+    void newMemberMustSupportEveryFormatThatMayBeProposed() {
+        // The other member may already know that all members can read this format, and may propose it.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
         formats.reported(WEB2.store(), 0);
         assertThat(formats.required()).isEqualTo(1);
@@ -139,16 +139,16 @@ final class FormatsTest {
     }
 
     @Test
-    void aMemberThatHasNotReportedReadsWhatIsInTheLog() {
+    void memberWithoutReportIsAssumedToSupportFormatsInTheLog() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();
     }
 
-    /// The catalog of web2 has the rules of format 1. It decides all commands as the others do, and gets none that it
-    /// cannot read.
+    /// The catalog `older` stands for a member that supports only format 1. It must reach the same outcome for
+    /// every command as the other members, and must never receive a command that it cannot read.
     @Test
-    void aMixedClusterDecidesAlike() {
+    void membersWithDifferentVersionsReachTheSameCatalogState() {
         Catalog older = new Catalog(new MemoryStore());
         Random random = new Random(5);
         both(older, create());

@@ -33,8 +33,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes that found a cluster, on real directories, in one thread: a step of one node is one attempt, with every
-/// call delivered at once. A kill can be injected at every durable step and every call.
+/// Simulates nodes that found a cluster, using real directories and a single thread. One step of a node is one
+/// founding attempt, in which every call is delivered immediately. A kill can be injected at every durable write
+/// and at every call.
 public final class FoundingScene {
     private static final int ROUNDS_MAX = 40;
 
@@ -53,12 +54,12 @@ public final class FoundingScene {
         peers.keySet().forEach(node -> actors.put(node, new Actor(config(node, peers))));
     }
 
-    /// The process of a node ends here.
+    /// Thrown to simulate that the process of a node is killed.
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1;
     }
 
-    /// One node, between its first start and the end of the test.
+    /// One simulated node, from its first start to the end of the test.
     private final class Actor {
         final List<String> told = new ArrayList<>();
         NodeConfig config;
@@ -82,7 +83,7 @@ public final class FoundingScene {
             isRunning = false;
         }
 
-        /// @return whether it runs as a member afterwards
+        /// @return whether the node is running as a member after this step
         boolean step() throws IOException, StartRefused, InterruptedException {
             if (isRunning) {
                 return true;
@@ -184,7 +185,7 @@ public final class FoundingScene {
         return CompletableFuture.failedFuture(new IOException("nobody listens at " + peer));
     }
 
-    // --- what happens to the nodes ---
+    // --- operations on the nodes ---
 
     public NodeConfig config(String node) {
         return actor(node).config;
@@ -199,7 +200,7 @@ public final class FoundingScene {
                 new Address("127.0.0.1", 0));
     }
 
-    /// The next starts of this node are given these.
+    /// Stops the node, and sets the configuration for its next starts.
     public void configure(String node, NodeConfig config) {
         actor(node).die();
         actor(node).config = config;
@@ -209,11 +210,11 @@ public final class FoundingScene {
         return actor(node).step();
     }
 
-    /// What it would answer to a start now.
+    /// Starts the node, and returns the message with which the start is refused.
     public String refusal(String node) throws IOException, InterruptedException {
         try {
             boolean isMember = step(node);
-            throw new AssertionError(node + " was not refused; member: " + isMember + ", told " + told(node));
+            throw new AssertionError(node + " was not refused; member: " + isMember + ", output: " + told(node));
         } catch (StartRefused refused) {
             return String.valueOf(refused.getMessage());
         }
@@ -241,11 +242,12 @@ public final class FoundingScene {
         delete(config(node).folder());
     }
 
-    /// The log of this node runs from now on, and knows what an administrator decided.
+    /// Simulates that the node's log is running, and that the node knows which replacements an administrator has
+    /// permitted.
     public void runLog(String node) {
         FoundingAnswers answers = actor(node).answers;
         if (answers == null) {
-            throw new IllegalStateException(node + " does not run");
+            throw new IllegalStateException(node + " is not running");
         }
         List<Member> members = identity(node).orElseThrow().members().stream()
                 .filter(member -> !permitted.containsKey(member.node()))
@@ -253,7 +255,7 @@ public final class FoundingScene {
         answers.running(new View(members, permitted));
     }
 
-    /// As `lockstep members replace` decides it.
+    /// Permits the replacement of the node's store, as `lockstep members replace` does.
     public void permitReplacement(String node) {
         Member lost = actors.values().stream()
                 .flatMap(actor -> identity(actor.config.node().value()).stream())
@@ -272,9 +274,9 @@ public final class FoundingScene {
         }
     }
 
-    /// Lets all nodes go on in this order, and starts those that died, until all are members.
+    /// Runs steps of all nodes in the given order, and restarts killed nodes, until all nodes are members.
     ///
-    /// @return whether they came to be
+    /// @return whether all nodes became members within the limit of rounds
     public boolean runAll(List<String> order) throws IOException, StartRefused, InterruptedException {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean isDone = true;
@@ -289,7 +291,7 @@ public final class FoundingScene {
         return false;
     }
 
-    // --- what stands on disk ---
+    // --- the state on disk ---
 
     public Optional<Identity> identity(String node) {
         try {

@@ -25,16 +25,16 @@ final class IdentityTest {
     private Path directory;
 
     @Test
-    void isReadAsItWasWritten() throws IOException {
+    void identitySurvivesWriteAndRead() throws IOException {
         for (Identity identity : List.of(identity(List.of(SELF), 0), identity(List.of(), 2))) {
             identity.write(new DurableFiles(), directory);
             assertThat(Identity.read(directory)).contains(identity);
         }
     }
 
-    /// Otherwise its changes would pass for those that the lost store proposed.
+    /// Otherwise the changes of the new store would be mistaken for changes that the lost store proposed.
     @Test
-    void everyStartOfANewStoreIsAboveAllStartsOfTheLostOnes() {
+    void replacementStoreHasHigherIncarnationsThanAllLostStores() {
         assertThat(identity(List.of(SELF), 0).incarnation(1)).isEqualTo(1);
         for (int lost = 0; lost < 3; lost++) {
             long last = identity(List.of(), lost).incarnation(1_000_000);
@@ -42,9 +42,9 @@ final class IdentityTest {
         }
     }
 
-    /// Its disk may be mounted after the service has started, which then has to try again.
+    /// The disk with the state may be mounted after the service has started, so the service has to retry.
     @Test
-    void missingStateIsNoLastingRefusal() {
+    void missingStateRefusesTheStartOnlyTemporarily() {
         NodeHome home = new NodeHome(SELF.node(), directory.resolve("folder"), directory.resolve("state"));
         assertThatThrownBy(() -> Identity.require(home))
                 .isInstanceOfSatisfying(

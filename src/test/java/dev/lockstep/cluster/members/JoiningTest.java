@@ -30,7 +30,7 @@ class JoiningTest {
     }
 
     @Test
-    void keyIsKeptPrivatelyAndSignsItsCertificate() throws Exception {
+    void keyFileIsPrivateAndCertificateIsSelfSigned() throws Exception {
         Files.createDirectories(home().state());
         NodeKey made = KeyFile.readOrMake(new DurableFiles(), home().state());
         assertThat(KeyFile.read(home().state()).map(NodeKey::store)).contains(made.store());
@@ -46,7 +46,7 @@ class JoiningTest {
     }
 
     @Test
-    void clusterOfOneIsFoundedOnce() throws IOException, StartRefused {
+    void singleNodeClusterCannotBeFoundedTwice() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -59,7 +59,7 @@ class JoiningTest {
     }
 
     @Test
-    void nothingRemainsWithoutACluster() throws IOException, StartRefused {
+    void abortedSetupRemovesTheDirectoriesItCreated() throws IOException, StartRefused {
         NodeHome deep = new NodeHome(home().node(), directory.resolve("folder"), directory.resolve(".lockstep/folder"));
         try (Joining refused = new Joining(deep, HERE, HERE)) {
             assertThat(deep.state().resolve("keys/node.p12")).exists();
@@ -74,9 +74,9 @@ class JoiningTest {
         assertThat(deep.folder().resolve("meanwhile")).hasContent("by somebody else");
     }
 
-    /// The node could not start.
+    /// Founding is reverted when the new node cannot start.
     @Test
-    void foundedClusterIsTakenBack() throws IOException, StartRefused {
+    void revertingAFoundingRemovesStateAndKeepsUserFiles() throws IOException, StartRefused {
         Joining founding = new Joining(home(), HERE, HERE);
         try (founding) {
             founding.found();
@@ -96,17 +96,17 @@ class JoiningTest {
     }
 
     @Test
-    void loopbackIsOnlyForMembersOnOneMachine() throws Exception {
+    void loopbackAddressIsAllowedOnlyForMembersOnTheSameMachine() throws Exception {
         Address inside = new Address("127.0.0.1", 8001);
         OwnAddress.requireOutside(inside);
         OwnAddress.requireReachable(inside, new Address("127.0.0.2", 8001));
         assertThatThrownBy(() -> OwnAddress.requireReachable(inside, HERE))
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContaining("which is this machine alone");
+                .hasMessageContaining("which is a loopback address");
     }
 
     @Test
-    void folderOfAnotherClusterIsNotTaken() throws IOException, StartRefused {
+    void folderOfAnotherClusterIsRefused() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -117,9 +117,9 @@ class JoiningTest {
                 .hasMessageContaining(home().state().toString());
     }
 
-    /// Whoever removes the state directory need not know that the folder has a marker.
+    /// A user who removes the state directory should not have to know that the folder also has a marker.
     @Test
-    void folderWhoseStateWasRemovedBeginsAnew() throws IOException, StartRefused {
+    void folderWhoseStateWasRemovedCanFoundANewCluster() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -145,7 +145,7 @@ class JoiningTest {
     }
 
     @Test
-    void tokenIsReadAsItWasPrinted() {
+    void printedTokenCanBeParsedAgain() {
         Invitation made = Invitation.by(new StoreId("a".repeat(32)));
         assertThat(Invitation.parse(made.toString())).isEqualTo(made);
         assertThatThrownBy(() -> Invitation.parse("3f9c"))

@@ -15,9 +15,10 @@ final class KeyFileTest {
     @TempDir
     private Path state;
 
-    /// The service is no owner of the directories above its state, such as the home of a user.
+    /// The service does not own the parent directories of its state directory, such as a user's home directory,
+    /// so it relies on a Linux capability.
     @Test
-    void keyIsReadByACapability() throws Exception {
+    void keyIsReadableWithDacOverrideCapability() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give capabilities");
         NodeKey made = KeyFile.readOrMake(new DurableFiles(), state);
         Process service = new ProcessBuilder(

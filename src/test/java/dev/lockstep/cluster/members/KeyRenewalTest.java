@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The start of a node that has a new key ready.
+/// Tests the start of a node that has prepared a new key.
 final class KeyRenewalTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final JoinTerms NEXT_TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);
@@ -49,13 +49,13 @@ final class KeyRenewalTest {
     }
 
     @Test
-    void oldKeyStaysUntilTheClusterHasRemovedIt() throws Exception {
+    void oldKeyIsUsedUntilTheClusterRemovesTheOldStore() throws Exception {
         assertThat(LocalStore.open(home, files).id()).isEqualTo(old);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {KeyFile.FILE, JoinTerms.FILE, Identity.FILE})
-    void killAtEachRenameLeavesAStoreThatStartsWithTheNewKey(String file) throws Exception {
+    void nodeStartsWithNewKeyAfterAKillAtAnyRename(String file) throws Exception {
         assertThat(KeyRenewal.recordRemoval(home.state())).isTrue();
         for (boolean isAfter : List.of(false, true)) {
             assertThatThrownBy(() -> LocalStore.open(home, killedAt(home.state().resolve(file), isAfter)))
@@ -66,7 +66,7 @@ final class KeyRenewalTest {
         assertThat(FolderMarker.read(home.folder()).map(FolderMarker::store)).contains(next);
         assertThat(JoinTerms.read(home.state())).isEqualTo(NEXT_TERMS);
         assertThat(KeyRenewal.recordRemoval(home.state()))
-                .as("the next removal is final")
+                .as("a later removal is not part of a key rotation")
                 .isFalse();
     }
 

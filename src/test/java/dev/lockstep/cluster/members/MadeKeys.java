@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Keys as nodes make them, for the tests of other packages.
+/// Generates real node keys for the tests of other packages.
 public final class MadeKeys {
     private MadeKeys() {}
 
-    /// @param home where they are kept
+    /// @param home the directory in which the key files are stored
     public static List<NodeKey> in(Path home, int count) throws IOException {
         List<NodeKey> keys = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the log to a [ReplicatedState], one entry at a time and in order. A failure stops the node; no entry
-/// is skipped.
+/// Applies the log to a [ReplicatedState], one entry at a time and in order. A failure stops the node, so no
+/// entry is ever skipped.
 final class CatalogStateMachine extends BaseStateMachine {
     private static final Logger log = LoggerFactory.getLogger(CatalogStateMachine.class);
 
@@ -57,8 +57,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     private boolean isOneTooMany;
     private @Nullable SingleFileSnapshotInfo newest;
 
-    /// Caches the latest snapshot. Ratis asks for it with each message as long as there is none, and cleans up
-    /// after each entry; its own class would list the directory each time.
+    /// Caches the latest snapshot. Ratis asks for the latest snapshot with each message as long as none exists,
+    /// and runs the cleanup after each entry. The storage class of Ratis would list the directory each time.
     private final class SnapshotStorage extends SimpleStateMachineStorage {
         private volatile @Nullable SingleFileSnapshotInfo latest;
 
@@ -73,7 +73,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             return latest;
         }
 
-        /// Ratis also calls this for each snapshot that it loads, never on two threads at once.
+        /// Ratis also calls this method for each snapshot that it loads, but never on two threads simultaneously.
         @Override
         public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(@Nullable SingleFileSnapshotInfo info) {
             SingleFileSnapshotInfo updated = super.updateLatestSnapshot(info);
@@ -102,20 +102,22 @@ final class CatalogStateMachine extends BaseStateMachine {
         return state.isReadable(command);
     }
 
-    /// The index of the latest snapshot; negative without one. Any thread.
+    /// Returns the log index of the latest snapshot, or a negative number if there is none. Thread-safe.
     long snapshotIndex() {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
     }
 
-    /// See [SnapshotPace#requestIfCheaper]. The snapshot is begun after the next entry. Any thread.
+    /// Requests a snapshot for a new member, as described in [SnapshotPace#requestIfCheaper]. The snapshot begins
+    /// after the next log entry. Thread-safe.
     boolean requestSnapshotIfCheaper() {
         return pace.requestIfCheaper(state.estimatedSnapshotBytes());
     }
 
-    /// Has a snapshot begun once the log index is applied, unless one is being written. Any thread.
+    /// Requests a snapshot that begins once `logIndex` is applied, unless a snapshot is being written.
+    /// Thread-safe.
     ///
-    /// @return whether nothing happens before the next entry
+    /// @return true if the request was recorded, in which case the snapshot begins only after the next log entry
     boolean demandSnapshot(long logIndex) {
         if (snapshots.isWriting()) {
             return false;
@@ -124,14 +126,16 @@ final class CatalogStateMachine extends BaseStateMachine {
         return true;
     }
 
-    /// From now on the node fails if the log stops. Before that, the caller that starts the log handles it.
+    /// Marks the log as started. From this point on, the node fails if the log stops. Before this call, the code
+    /// that starts the log handles such a failure.
     ///
-    /// @param cause supplies the reason
+    /// @param cause supplies the reason why the log stopped
     void started(Supplier<IOException> cause) {
         whyStopped = cause;
     }
 
-    /// @param action must return at once: Ratis holds its lock meanwhile
+    /// @param action runs when the leader changes. It must return immediately, because Ratis holds its lock
+    ///     meanwhile
     void onNewLeader(Runnable action) {
         onNewLeader = action;
     }
@@ -141,13 +145,13 @@ final class CatalogStateMachine extends BaseStateMachine {
         onNewLeader.run();
     }
 
-    /// From now on the log may stop without a failure.
+    /// Marks the shutdown as intended, so that the node does not fail when the log stops.
     void stopping() {
         isStopping = true;
         loading.close();
     }
 
-    /// Sets the segments to drop from memory once they are applied. Replaying may begin before this call.
+    /// Sets the log segments to drop from memory once they are applied. The replay may begin before this call.
     void replays(ReplayedSegments segments) {
         replayed = segments;
     }
@@ -241,7 +245,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(answer(entry.getIndex()));
     }
 
-    /// Skipping the entry would fork the cluster.
+    /// Runs a step, and stops the node if the step throws. Skipping the entry would make this node diverge from
+    /// the cluster.
     private void orFail(Runnable step) {
         try {
             step.run();
@@ -258,7 +263,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /// Called by two threads at once if a snapshot from the leader is followed by a change of members.
+    /// Two threads call this method simultaneously if a membership change follows a snapshot from the leader.
     @Override
     public synchronized void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         try {
@@ -270,8 +275,8 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        // Calls `super`, which does not count as progress for `loading`: the updater answers reads that waited
-        // for a snapshot before it has marked the snapshot as loaded.
+        // This calls `super`, so that `loading` does not count the call as progress. The updater thread answers
+        // reads that waited for a snapshot before it has marked that snapshot as loaded.
         return CompletableFuture.completedFuture(
                 answer(super.getLastAppliedTermIndex().getIndex()));
     }
@@ -281,9 +286,10 @@ final class CatalogStateMachine extends BaseStateMachine {
                 java.nio.ByteBuffer.allocate(Long.BYTES).putLong(0, logIndex).array()));
     }
 
-    /// Called after each entry. Starts a snapshot when one is due.
+    /// Starts a snapshot when one is due. Ratis calls this method after each log entry.
     ///
-    /// @return the index up to which Ratis compacts the log, see [Compaction]; negative for none
+    /// @return the index up to which Ratis may compact the log (see [Compaction]), or a negative number for no
+    ///     compaction
     @Override
     public long takeSnapshot() {
         TermIndex applied = getLastAppliedTermIndex();
@@ -296,7 +302,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && finished.getIndex() < latest.getIndex()) {
-            // A newer snapshot has come from the leader. Ratis closes the log if the snapshot index decreases.
+            // The leader has sent a newer snapshot in the meantime. Ratis closes the log if the snapshot index
+            // decreases.
             return RaftLog.INVALID_LOG_INDEX;
         }
         storage.updateLatestSnapshot(finished);
@@ -341,7 +348,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Ratis also calls this after an unexpected error, which it reports in no other way.
+    /// Ratis also calls this method after an unexpected error, which it does not report in any other way.
     @Override
     public void close() {
         failUnlessStopping();

@@ -14,10 +14,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
 
-/// Compresses the entries of the log on their way to a far follower, which stores them as they were.
+/// Compresses the log entries that the leader sends to a high-latency follower. The follower stores them
+/// uncompressed.
 ///
-/// Such a request names a group that does not exist. So a follower that was started again with an older build
-/// refuses it, instead of storing entries that it cannot read.
+/// A compressed request names a Raft group that does not exist. A follower that was downgraded to an older
+/// version therefore refuses the request, instead of storing entries that it cannot read.
 final class CompressedEntries {
     private static final RaftGroupIdProto MARK = ProtoUtils.toRaftGroupIdProtoBuilder(
                     RaftGroupId.valueOf(new UUID(0, 1)))
@@ -35,7 +36,7 @@ final class CompressedEntries {
         return changed.build();
     }
 
-    /// @return the request itself, unless it is compressed
+    /// @return the decompressed request, or `request` itself if it is not compressed
     static AppendEntriesRequestProto expand(AppendEntriesRequestProto request, RaftServer server) throws IOException {
         if (!request.getServerRequest().getRaftGroupId().equals(MARK)) {
             return request;

@@ -34,22 +34,25 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recognizes a store that was put back to an older state, by the image of a virtual machine or by a backup. The store
-/// gets the entries again that it had confirmed; until then it does not lead, and votes with care.
+/// Detects that this node's store (its state directory) was rolled back to an older state, for example from a
+/// virtual machine image or a backup. The node then receives the log entries again that it had already
+/// acknowledged. Until it has them, it does not become the leader, and it restricts its votes.
 ///
-/// *Recognizing.* The leader knows which entries are on each disk. All members store that ([LogEnds]), so the store can
-/// ask any of them. A store writes a term to its disk before it confirms entries in it, and within a term its log only
-/// grows. So it was put back if a member knows of a later index in the same term or a newer one. The store asks all
-/// members when it starts, and each second until it has a leader.
+/// *Detection.* The leader knows which entries are on each member's disk. All members store this information (see
+/// [LogEnds]), so the node can ask any of them. A node writes a term to its disk before it acknowledges entries
+/// in that term, and within a term its log only grows. The node was therefore rolled back if a member knows of a
+/// later index in the same term, or of a newer term. The node asks all members when it starts, and then every
+/// second until it has a leader.
 ///
-/// *Nothing is lost.* A committed entry is on a majority of the disks. If one of them is put back, the entry is in
-/// the log of another one. The store votes only for candidates whose log reaches as far as those of the members that
-/// answered ([LostEntries]). It cannot learn of entries that only unreachable members have: that takes two failures
-/// at once.
+/// *Safety.* A committed entry is on a majority of the disks. If one of these disks is rolled back, the entry is
+/// still in the log of another member. The node votes only for candidates whose log reaches as far as the logs of
+/// the members that answered (see [LostEntries]). It cannot learn of entries that only unreachable members have,
+/// but that case requires two simultaneous failures.
 ///
-/// *Nobody waits forever.* The store waits for entries that a member had in its log when it answered. That member can
-/// be elected: with two servers it needs this vote and gets it. If it is gone before it was, the store waits for ten
-/// minutes. After a power loss of all members none of them waits: each disk has all entries that it confirmed.
+/// *Liveness.* The node waits for entries that a member had in its log when that member answered. That member can
+/// be elected: in a cluster of two servers it needs this node's vote, and gets it. If that member fails before it
+/// is elected, the node waits for ten minutes. After a power loss on all members, no member waits, because each
+/// disk has all the entries that it acknowledged.
 ///
 /// Thread-safe.
 final class ConfirmedEntries {
@@ -67,15 +70,15 @@ final class ConfirmedEntries {
     private volatile boolean hasHeardLeader;
     private volatile long durableTerm = -1;
 
-    /// The end of this store's log.
+    /// The end of this node's log.
     ///
-    /// @param term         the newest that the store knows
-    /// @param lastIndex    of the log and its snapshots
-    /// @param appliedIndex of the state; everything up to it is committed
+    /// @param term the newest term that this node knows
+    /// @param lastIndex the last index in the log or in its snapshots
+    /// @param appliedIndex the applied index of the state machine. All entries up to this index are committed
     record End(long term, long lastIndex, long appliedIndex) {
         static End of(RaftServer.Division division) {
             RaftLog log = division.getRaftLog();
-            // The index first: whoever takes entries away has raised the term before.
+            // The index is read before the term, because the term is always raised before entries are truncated.
             long lastIndex = Math.max(log.getNextIndex() - 1, log.getLastCommittedIndex());
             DivisionInfo info = division.getInfo();
             return new End(info.getCurrentTerm(), lastIndex, info.getLastAppliedIndex());
@@ -90,12 +93,14 @@ final class ConfirmedEntries {
         this.lost = lost;
     }
 
-    // --- the store that may have been put back ---
+    // --- on the node that may have been rolled back ---
 
-    /// Asks all other members. Returns after [#TIMEOUT] if one is silent, and after twice that if entries are missing.
+    /// Asks all other members which entries this node has acknowledged. The result takes up to [#TIMEOUT] if a
+    /// member does not respond, and up to twice that time if entries are missing.
     ///
-    /// @param own read after each answer: meanwhile a leader may have sent the missing entries
-    /// @return whether the store has confirmed entries that its log lacks
+    /// @param own supplies the end of this node's log. It is read after each answer, because a leader may have
+    ///     sent the missing entries in the meantime
+    /// @return a future with true if this node has acknowledged entries that its log lacks
     CompletableFuture<Boolean> isLogOlder(List<Member> members, Supplier<End> own) {
         List<CompletableFuture<Boolean>> answers = members.stream()
                 .filter(member -> !member.store().equals(self.store()))
@@ -110,7 +115,7 @@ final class ConfirmedEntries {
                 .thenCompose(answer -> {
                     End end = own.get();
                     long index = answer.getLong();
-                    // The first release answers with the index alone.
+                    // A member that runs the first release answers with only the index.
                     boolean isFirstRelease = !answer.hasRemaining();
                     TermIndex confirmed = TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), index);
                     if (confirmed.compareTo(TermIndex.valueOf(end.term(), end.lastIndex())) <= 0) {
@@ -133,8 +138,9 @@ final class ConfirmedEntries {
         return port.call(Target.of(member), LOG_END, question, TIMEOUT).thenApply(Bytes::buffer);
     }
 
-    /// Called when this log lacks the entry that precedes those of the request. A new leader also sends such requests,
-    /// until it has found the end of the log.
+    /// Called when this node rejects an append request because its log lacks the preceding entry. That does not
+    /// prove a rollback, because a new leader also sends such requests until it has found the end of this node's
+    /// log.
     void refused(AppendEntriesRequestProto request, RaftServer.Division division) {
         RaftPeer leader = division.getRaftConf()
                 .getPeer(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
@@ -152,14 +158,14 @@ final class ConfirmedEntries {
         var _ = isLogOlder(members, () -> End.of(division)).thenAccept(_ -> lost.holdBack(division));
     }
 
-    /// Refuses a candidate that may lack entries which this store has confirmed and lost.
+    /// Refuses a candidate that may lack entries that this node has acknowledged and then lost.
     ///
     /// @throws IOException if the candidate is refused
     void requireWhole(RequestVoteRequestProto candidate, RaftServer.Division division) throws IOException {
         lost.requireIn(TermIndex.valueOf(candidate.getCandidateLastEntry()), division);
     }
 
-    /// Called before this store confirms entries of a term.
+    /// Makes the term durable. Called before this node acknowledges entries of that term.
     void makeTermDurable(long term, RaftServer.Division division) throws IOException {
         if (term > durableTerm) {
             VoteFile.sync(division);
@@ -167,9 +173,9 @@ final class ConfirmedEntries {
         }
     }
 
-    // --- the members that remember ---
+    // --- on the members that remember the acknowledged entries ---
 
-    /// Called each second.
+    /// Stores the known log ends and, on the leader, sends them to the other voters. Called once per second.
     void remember(RaftServer.Division division) {
         lost.settle(division);
         DivisionInfo info = division.getInfo();
@@ -191,7 +197,8 @@ final class ConfirmedEntries {
                 }
             }
         } catch (IOException failed) {
-            log.atDebug().addKeyValue("cause", failed.toString()).log("the ends of the members' logs are not stored");
+            log.atDebug().addKeyValue("cause", failed.toString()).log(
+                    "the last log indexes of the members could not be stored");
         }
     }
 
@@ -211,20 +218,20 @@ final class ConfirmedEntries {
         ends.keepOnly(members);
     }
 
-    /// Called with the [LogEnds] of the leader.
+    /// Merges the [LogEnds] that the leader has sent.
     Bytes told(Bytes request) {
         ends.learn(request);
         return Bytes.EMPTY;
     }
 
-    /// Called with a question of another member, see [Wire.LogEnd]. The leader also corrects its record of the entries
-    /// that this follower has: Ratis never sends a confirmed one again.
+    /// Answers a member that asks which entries it has acknowledged (see [Wire.LogEnd]). The leader also corrects
+    /// its record of the entries that this follower has, because Ratis never resends an acknowledged entry.
     Bytes answer(Bytes request, RaftServer.Division division) throws IOException {
         Wire.LogEnd end = Messages.decode(Wire.LogEnd.parser(), request);
         RaftPeerId asking = RaftMembers.peerId(MemberCodec.decode(end.getMember()));
         DivisionInfo info = division.getInfo();
         if (info.getCurrentRole() == RaftPeerRole.LISTENER || !(info.isLeader() || end.hasTerm())) {
-            throw new IOException("not the leader");
+            throw new IOException("the called node is not the leader");
         }
         learn(division);
         long sent = senders.running(asking)
@@ -234,7 +241,8 @@ final class ConfirmedEntries {
             return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0, sent).array());
         }
         TermIndex confirmed = ends.of(asking);
-        // Another member may not know the last entries that the asking one confirmed, but it has all that it needs.
+        // A member other than the leader may not know the last entries that the asking node acknowledged. It
+        // reports the end of its own log instead, which covers all the entries that this member needs.
         TermIndex known = info.isLeader() ? division.getRaftLog().getTermIndex(confirmed.getIndex()) : null;
         TermIndex needed = known == null ? LostEntries.lastEntry(division) : known;
         return Bytes.wrap(ByteBuffer.allocate(4 * Long.BYTES)
@@ -245,7 +253,9 @@ final class ConfirmedEntries {
                 .array());
     }
 
-    /// @return the last log index that the follower had confirmed
+    /// Lowers the leader's record of the follower's log if the follower has lost entries.
+    ///
+    /// @return the last log index that the follower had acknowledged before the correction
     private static long correct(FollowerInfo follower, Wire.LogEnd end) {
         long confirmed = follower.getMatchIndex();
         if (confirmed > end.getLastIndex()) {
@@ -253,7 +263,8 @@ final class ConfirmedEntries {
                     .addKeyValue("peer", end.getMember().getNode())
                     .addKeyValue("lastIndex", end.getLastIndex())
                     .addKeyValue("confirmedIndex", confirmed)
-                    .log("the store of a peer was restored to an older state; sending the missing entries");
+                    .log("the state directory of a peer was restored to an older state; sending the missing log"
+                            + " entries");
             follower.setSnapshotIndex(end.getAppliedIndex());
         }
         return confirmed;

@@ -12,7 +12,8 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/// Discards the metrics of Ratis, which nobody reads. Ratis loads this class as a service.
+/// A metrics registry that discards the metrics of Ratis, because Lockstep does not use them. Ratis loads this
+/// class through the service loader.
 public final class DroppedFigures extends MetricRegistries {
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
@@ -31,7 +32,7 @@ public final class DroppedFigures extends MetricRegistries {
 
     @Override
     public void clear() {
-        // None is kept.
+        // No registries are kept, so there is nothing to clear.
     }
 
     @Override
@@ -47,17 +48,17 @@ public final class DroppedFigures extends MetricRegistries {
     @Override
     public void addReporterRegistration(
             Consumer<RatisMetricRegistry> reporter, Consumer<RatisMetricRegistry> stopReporter) {
-        // There is nothing to report.
+        // The metrics are discarded, so there is nothing to report.
     }
 
     @Override
     public void enableJmxReporter() {
-        // There is nothing to report.
+        // The metrics are discarded, so there is nothing to report.
     }
 
     @Override
     public void enableConsoleReporter(TimeDuration rate) {
-        // There is nothing to report.
+        // The metrics are discarded, so there is nothing to report.
     }
 
     private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
@@ -75,7 +76,7 @@ public final class DroppedFigures extends MetricRegistries {
 
         @Override
         public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {
-            // Nothing reads it.
+            // The gauge is discarded, because nothing reads it.
         }
 
         @Override
@@ -94,12 +95,12 @@ public final class DroppedFigures extends MetricRegistries {
 
         @Override
         public void inc(long n) {
-            // Discarded.
+            // The count is discarded.
         }
 
         @Override
         public void dec(long n) {
-            // Discarded.
+            // The count is discarded.
         }
 
         @Override

@@ -9,14 +9,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 
-/// Gives elections more time after several have failed. A vote takes two syncs; on disks that need longer for them
-/// than a candidate waits, no leader would ever be elected. A term begins only after a majority has agreed to an
-/// election, so a node that is cut off does not slow down.
+/// Increases the election timeout after several failed elections (backoff). A vote takes two fsync calls. If the
+/// disks need more time for them than a candidate waits, no leader would ever be elected. A new term begins only
+/// after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its timeout.
 ///
-/// Ratis 3.3.0 reads its settings anew only for the first election after a start, so reflection finds the field that
-/// marks this one. Owned by the timer's thread.
+/// Ratis 3.3.0 re-reads its timeout settings only for the first election after a start. This class therefore uses
+/// reflection to set the field that marks an election as the first one. Only the timer thread uses this class.
 final class ElectionPace {
-    /// Split votes cost a term or two on any disk.
+    /// The number of failed terms before the backoff begins. Split votes can waste one or two terms even on fast
+    /// disks.
     private static final int TERMS_AT_FULL_PACE = 3;
     private static final int SLOWER_MAX = 16;
 
@@ -24,7 +25,8 @@ final class ElectionPace {
     private final RaftServer.Division division;
     private final AtomicBoolean isFirstElection;
     private long lastTerm;
-    /// Counted as they are seen: a node that was away skips many terms at once.
+    /// The number of term changes that this node has seen without a leader. Each change counts as one, because a
+    /// node that was offline skips many terms in one step.
     private int failedTerms;
 
     ElectionPace(RaftServer server, RaftServer.Division division) {
@@ -35,11 +37,12 @@ final class ElectionPace {
             field.setAccessible(true);
             this.isFirstElection = (AtomicBoolean) field.get(division);
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 
-    /// Called each second.
+    /// Adjusts the election timeout. Called once per second.
     void adjust() {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
@@ -48,7 +51,7 @@ final class ElectionPace {
             isFirstElection.set(false);
         } else if (term != lastTerm && ++failedTerms > TERMS_AT_FULL_PACE) {
             long millis = (long) RatisConfig.SILENCE_MILLIS * Math.min(failedTerms, SLOWER_MAX);
-            // The larger one first: the range must never be empty.
+            // The maximum is set before the minimum, because the range of timeouts must never be empty.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                     settings, TimeDuration.valueOf(2 * millis, TimeUnit.MILLISECONDS));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(

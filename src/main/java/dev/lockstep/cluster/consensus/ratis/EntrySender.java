@@ -16,21 +16,23 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the leader's entries to one follower, and each new commit index once and without delay. Ratis sends a
-/// commit index with the next entry, or with a heartbeat up to a quarter of a second later. Its own remedy is a
-/// log entry for every commit, which costs another fsync.
+/// Sends the leader's log entries to one follower, and sends each new commit index once and without delay. By
+/// default, Ratis sends a commit index with the next entry, or with a heartbeat up to 250 ms later. The remedy
+/// that Ratis offers is an extra log entry for every commit, which costs another fsync.
 ///
-/// While entries are under way, only the regular heartbeats are sent besides them, because Ratis adds no commit
-/// index to a message that overtakes entries.
+/// While entries are in flight, the only other messages are the regular heartbeats, because Ratis does not add a
+/// commit index to a message that overtakes entries.
 ///
-/// A far follower gets entries compressed, and only as many at a time as the window of its line allows.
+/// A high-latency follower receives the entries compressed, and only as many at a time as the congestion window
+/// of its link allows.
 final class EntrySender extends GrpcLogAppender {
-    /// Longer than it takes to note a confirmation that has just arrived.
+    /// The time after which unacknowledged entries are resent. It is longer than Ratis takes to record an
+    /// acknowledgement that has just arrived.
     private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
     private final long term;
-    private final PeerLine line;
+    private final PeerLine link;
     private final UnconfirmedEntries unconfirmed;
     private final SenderDeadlines deadlines;
     private final SnapshotCatchUp catchUp;
@@ -38,16 +40,17 @@ final class EntrySender extends GrpcLogAppender {
     private volatile long sentCommitIndex = -1;
     private long entriesSentNanos = System.nanoTime();
 
-    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerLine line) {
+    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerLine link) {
         super(server, leader, follower);
-        this.line = line;
-        this.unconfirmed = new UnconfirmedEntries(line.entries());
-        this.deadlines = new SenderDeadlines(this, line);
-        this.catchUp = new SnapshotCatchUp(this, line);
+        this.link = link;
+        this.unconfirmed = new UnconfirmedEntries(link.entries());
+        this.deadlines = new SenderDeadlines(this, link);
+        this.catchUp = new SnapshotCatchUp(this, link);
         this.term = server.getInfo().getCurrentTerm();
     }
 
-    /// The last entry that the follower has confirmed to this sender: its index, and the term of this leader.
+    /// Returns the index of the last entry that the follower has acknowledged to this sender, together with the
+    /// term of this leader.
     TermIndex confirmed() {
         return TermIndex.valueOf(term, getFollower().getMatchIndex());
     }
@@ -66,14 +69,15 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
-    /// Ratis calls this before each request. It gets no snapshot to send, because [SnapshotCatchUp] does that.
+    /// Ratis calls this method before each request. It always returns null, because [SnapshotCatchUp] sends the
+    /// snapshots instead of Ratis.
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         lacksSnapshot = !catchUp.sendIfNeeded();
         return null;
     }
 
-    /// See [SnapshotCatchUp#neededIndex].
+    /// Returns the first log index that must be kept for this follower. See [SnapshotCatchUp#neededIndex].
     long neededIndex() {
         return catchUp.neededIndex();
     }
@@ -84,10 +88,10 @@ final class EntrySender extends GrpcLogAppender {
     }
 
     private boolean isWindowFull() {
-        return line.isFar() && hasPendingDataRequests() && !line.entries().hasRoom();
+        return link.isFar() && hasPendingDataRequests() && !link.entries().hasRoom();
     }
 
-    /// Ratis also calls this after each answer of any follower.
+    /// Ratis also calls this method after each answer from any follower.
     @Override
     public void notifyLogAppender() {
         unconfirmed.confirmed(getFollower().getMatchIndex());
@@ -100,12 +104,12 @@ final class EntrySender extends GrpcLogAppender {
         try {
             return shouldSendAppendEntries() || hasUnsentCommit();
         } catch (IllegalStateException closed) {
-            // The log was just closed; the sending thread detects that and ends.
+            // The log has just been closed. The sending thread is woken up, so that it detects this and exits.
             return true;
         }
     }
 
-    /// @param areTooMany whether entries must wait because too many requests are under way
+    /// @param areTooMany whether entries must wait because too many requests are in flight
     /// @return null if there is nothing to send
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean areTooMany)
@@ -126,7 +130,7 @@ final class EntrySender extends GrpcLogAppender {
             return null;
         }
         if (request.getEntriesCount() > 0) {
-            return withEntries(line.isFar() ? shortened(request) : request);
+            return withEntries(link.isFar() ? shortened(request) : request);
         }
         sentCommitIndex = request.getLeaderCommit();
         deadlines.allowEntries(0);
@@ -138,14 +142,15 @@ final class EntrySender extends GrpcLogAppender {
         entriesSentNanos = System.nanoTime();
         deadlines.allowEntries(
                 unconfirmed.add(request.getEntriesList().getLast().getIndex(), request.getSerializedSize()));
-        return line.isFar() && line.takesCompressed() ? CompressedEntries.compress(request) : request;
+        return link.isFar() && link.takesCompressed() ? CompressedEntries.compress(request) : request;
     }
 
-    /// With the entries that make a third of the window, so that the requests that Ratis allows can fill it.
+    /// Shortens the request to about a third of the congestion window, so that the number of concurrent requests
+    /// that Ratis allows can fill the window.
     private AppendEntriesRequestProto shortened(AppendEntriesRequestProto request) {
         List<LogEntryProto> entries = request.getEntriesList();
         int count = 0;
-        for (long left = line.entries().bytes() / 3; left > 0 && count < entries.size(); count++) {
+        for (long left = link.entries().bytes() / 3; left > 0 && count < entries.size(); count++) {
             left -= entries.get(count).getSerializedSize();
         }
         return count == entries.size()
@@ -158,9 +163,9 @@ final class EntrySender extends GrpcLogAppender {
                                 request.getServerRequest().getCallId());
     }
 
-    /// If a connection ends with the confirmation of the last entries, Ratis 3.3.0 waits for that of the next one:
-    /// the answer to a heartbeat confirms nothing. A new leader takes no entry before its first one is committed,
-    /// so it would wait for ever.
+    /// Resends the last entry if its acknowledgement was lost with a broken connection. Ratis 3.3.0 would wait
+    /// for the acknowledgement of the next entry, because the answer to a heartbeat acknowledges nothing. A new
+    /// leader accepts no further entry before its first entry is committed, so it would wait indefinitely.
     private void repeatIfUnconfirmed() {
         long last = getFollower().getNextIndex() - 1;
         if (last > getFollower().getMatchIndex()
@@ -172,7 +177,7 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
-    /// Whether the follower has a committed entry and has not been sent its commit index.
+    /// Returns whether the follower has a committed entry for which it has not been sent the commit index.
     private boolean hasUnsentCommit() {
         long committed = getRaftLog().getLastCommittedIndex();
         return committed > sentCommitIndex

@@ -11,22 +11,22 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// The senders of this node as the leader, the last one for each follower. They stay after the node has stopped
-/// leading. Thread-safe.
+/// The most recent [EntrySender] that this node has created, as the leader, for each follower. The senders are
+/// kept after the node has lost the leadership. Thread-safe.
 final class EntrySenders {
     private final Collection<EntrySender> senders = new ConcurrentLinkedQueue<>();
 
-    private final PeerLines lines;
+    private final PeerLines links;
 
-    EntrySenders(PeerLines lines) {
-        this.lines = lines;
+    EntrySenders(PeerLines links) {
+        this.links = links;
     }
 
     PeerLine lineTo(RaftPeerId follower) {
-        return lines.to(RaftMembers.node(follower));
+        return links.to(RaftMembers.node(follower));
     }
 
-    /// @param sender not started yet
+    /// @param sender a sender that has not been started yet
     void add(EntrySender sender) {
         senders.removeIf(before -> before.getFollowerId().equals(sender.getFollowerId()));
         senders.add(sender);
@@ -36,26 +36,28 @@ final class EntrySenders {
         return senders.stream();
     }
 
-    /// The first entry that a follower needs to catch up after a snapshot; [Long#MAX_VALUE] if none does.
+    /// Returns the first log index that any follower needs to catch up after a snapshot, or [Long#MAX_VALUE] if
+    /// no follower needs one.
     long neededIndex() {
         return senders.stream().mapToLong(EntrySender::neededIndex).min().orElse(Long.MAX_VALUE);
     }
 
-    /// @return empty if this node does not lead, or does not send to that member
+    /// @return empty if this node is not the leader, or does not send entries to that member
     Optional<EntrySender> running(RaftPeerId follower) {
         return senders.stream()
                 .filter(sender -> sender.isRunning() && sender.getFollowerId().equals(follower))
                 .findFirst();
     }
 
-    /// Called on the leader before each change of members. If a change fails because a newcomer is slow, Ratis
-    /// stops the senders of all followers that have not caught up yet. Ratis 3.3.0 never counts a learner as caught
-    /// up, so one slow newcomer would silence all learners until the next leader. Every member has caught up: it
-    /// became one only then.
+    /// Marks all current members as caught up. Called on the leader before each membership change. If a change
+    /// fails because a new node is slow, Ratis stops the senders of all followers that have not caught up. Ratis
+    /// 3.3.0 never counts a learner as caught up, so one slow new node would cut off all learners until the next
+    /// leader is elected. The mark is correct, because a node becomes a member only after it has caught up.
     ///
-    /// Ratis has no public method for this, so reflection finds the internal one, as in [ReplayedSegments].
+    /// Ratis has no public method for this, so the internal method is called by reflection, as in
+    /// [ReplayedSegments].
     void keepMembers(RaftServer.Division division) {
-        // Under this lock Ratis decides which newcomers have caught up.
+        // Ratis holds the same lock when it decides which new nodes have caught up.
         synchronized (division) {
             for (EntrySender sender : senders) {
                 if (RaftMembers.isIn(sender.getFollowerId(), division.getRaftConf())) {
@@ -63,7 +65,8 @@ final class EntrySenders {
                     try {
                         ReplayedSegments.method(follower.getClass(), "catchUp").invoke(follower);
                     } catch (ReflectiveOperationException another) {
-                        throw new IllegalStateException("another version of Ratis than this was written for", another);
+                        throw new IllegalStateException(
+                                "unsupported Ratis version: an internal field or method is not accessible", another);
                     }
                 }
             }

@@ -13,8 +13,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// The gRPC transport of Ratis, with [EntrySender] to send the leader's entries and [StoredEntries] to answer the
-/// leader. Ratis creates it by its class name.
+/// The gRPC transport of Ratis, extended with [EntrySender] to send the leader's entries and with [StoredEntries]
+/// to answer the leader. Ratis instantiates this class by its name.
 public final class GrpcWithOwnSenders implements RpcType {
     private static final String CONFIRMED = "lockstep.confirmed.entries";
     private static final String SENDERS = "lockstep.entry.senders";
@@ -40,7 +40,7 @@ public final class GrpcWithOwnSenders implements RpcType {
     private static final class TellingFactory extends GrpcFactory {
         private final ConfirmedEntries confirmed;
         private final EntrySenders senders;
-        /// The leader state that last created an idle sender for a node.
+        /// For each follower, the leader state for which an [IdleSender] was last created.
         private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
 
         private TellingFactory(Parameters parameters, ConfirmedEntries confirmed, EntrySenders senders) {

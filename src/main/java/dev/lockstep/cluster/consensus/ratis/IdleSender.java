@@ -9,10 +9,12 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
-/// Replaces the first of the two senders that a new leader creates for a learner that is becoming a voter.
+/// A sender that does nothing. It replaces the first of the two senders that a new leader creates for a learner
+/// that is being promoted to a voter.
 ///
-/// Ratis 3.3.0 creates one because the node votes and one because it learns. It refuses two senders for the same
-/// node, and then neither leads nor steps down: the cluster would never have a leader again.
+/// Ratis 3.3.0 creates one sender for the node as a voter, and another for the node as a learner. It then refuses
+/// to have two senders for the same node, and neither acts as the leader nor steps down. The cluster would never
+/// have a leader again.
 final class IdleSender extends LogAppenderBase {
     private final RaftPeerId ownId;
 
@@ -21,7 +23,8 @@ final class IdleSender extends LogAppenderBase {
         this.ownId = RaftPeerId.valueOf(follower.getId() + "-as-voter");
     }
 
-    /// Whether Ratis is creating two senders for this follower. A leader that is ready creates only one.
+    /// Returns whether Ratis is creating two senders for this follower. A leader that is already ready creates
+    /// only one.
     static boolean isOneOfTwo(RaftServer.Division server, FollowerInfo follower) {
         return !server.getInfo().isLeaderReady()
                 && isListed(server.getRaftConf(), RaftPeerRole.FOLLOWER, follower)
@@ -49,6 +52,6 @@ final class IdleSender extends LogAppenderBase {
 
     @Override
     public void run() {
-        // The second sender sends the entries.
+        // There is nothing to do, because the second sender sends the entries.
     }
 }

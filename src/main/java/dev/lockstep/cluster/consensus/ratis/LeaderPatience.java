@@ -15,36 +15,37 @@ import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
-/// Lengthens the election timeouts over far lines. There one lost packet holds back the heartbeats behind it for a
-/// round trip and the router's queue, which is longer than the usual timeout. A follower then would forget its leader,
-/// and a leader with a far majority would step down.
+/// Lengthens the election timeouts on high-latency links. On such a link, one lost packet delays the following
+/// heartbeats by a round trip plus the router's queueing delay, which exceeds the usual timeout. A follower would
+/// then consider its leader dead, and a leader with a distant majority would step down.
 ///
-/// Ratis 3.3.0 reads these settings once, so reflection finds the fields. Thread-safe.
+/// Ratis 3.3.0 reads these settings only once, so this class sets the fields by reflection. Thread-safe.
 final class LeaderPatience {
     private static final Duration QUEUE = Duration.ofSeconds(1);
     private static final int ROUND_TRIPS = 3;
 
     private final RaftServer.Division division;
-    private final PeerLines lines;
+    private final PeerLines links;
     private final DivisionProperties settings;
     private final long usualMillis;
 
-    LeaderPatience(RaftServer.Division division, PeerLines lines) {
+    LeaderPatience(RaftServer.Division division, PeerLines links) {
         this.division = division;
-        this.lines = lines;
+        this.links = links;
         this.settings = division.properties();
         this.usualMillis = settings.minRpcTimeoutMs();
     }
 
-    /// Called each second, and for each new leader. Takes no lock of Ratis.
+    /// Adjusts the election timeouts. Called once per second, and whenever the leader changes. Takes no Ratis
+    /// lock.
     synchronized void adjust() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         boolean isLeader = division.getId().equals(leader);
         long millis = usualMillis + (leader == null || isLeader ? extraForMajority() : extra(leader)).toMillis();
-        // The shortest timeout of a leader sets the pace of its heartbeats.
+        // A leader keeps the usual minimum timeout, because that value determines its heartbeat interval.
         long least = isLeader ? usualMillis : millis;
-        // Ratis reads the two one after the other, and must never find an empty range. So the upper end falls only
-        // in the call after the lower one.
+        // Ratis reads the maximum and the minimum separately, and must never see an empty range. The maximum is
+        // therefore lowered one call later than the minimum.
         set("rpcTimeoutMax", settings.maxRpcTimeoutMs(), Math.max(2 * millis, settings.minRpcTimeoutMs()));
         set("rpcTimeoutMin", settings.minRpcTimeoutMs(), least);
     }
@@ -60,8 +61,8 @@ final class LeaderPatience {
     }
 
     private Duration extra(RaftPeerId peer) {
-        PeerLine line = lines.to(RaftMembers.node(peer));
-        return line.isFar() ? QUEUE.plus(line.roundTrip().orElseThrow().multipliedBy(ROUND_TRIPS)) : Duration.ZERO;
+        PeerLine link = links.to(RaftMembers.node(peer));
+        return link.isFar() ? QUEUE.plus(link.roundTrip().orElseThrow().multipliedBy(ROUND_TRIPS)) : Duration.ZERO;
     }
 
     private void set(String name, long before, long millis) {
@@ -73,7 +74,8 @@ final class LeaderPatience {
             field.setAccessible(true);
             field.set(settings, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 }

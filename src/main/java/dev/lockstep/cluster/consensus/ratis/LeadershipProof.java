@@ -16,9 +16,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/// Proves that this node was still the only leader after a read began: a majority confirms that it has entered no
-/// later term. The Raft paper, section 8, requires this for every read. Ratis skips it if nothing was committed
-/// since the last answered heartbeat, so a leader that was paused or cut off could return outdated data.
+/// Proves that this node was still the only leader after a read began: a majority confirms that it has not
+/// entered a later term. Section 8 of the Raft paper requires this check for every read. Ratis skips the check if
+/// nothing was committed since the last answered heartbeat, so a paused or partitioned leader could return stale
+/// data.
 ///
 /// Thread-safe.
 final class LeadershipProof {
@@ -35,21 +36,22 @@ final class LeadershipProof {
         this.timeout = timeout;
     }
 
-    /// Answers a leader with the latest term that this node has entered, in eight bytes.
+    /// Answers a leader with the latest term that this node has entered, encoded in eight bytes.
     Bytes answer() {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
                 .putLong(0, division.getInfo().getCurrentTerm())
                 .array());
     }
 
-    /// @return completes once a majority has confirmed; fails with an [IOException] if no majority can
+    /// @return a future that completes once a majority has confirmed the leadership. It fails with an
+    ///     [IOException] if no majority can confirm it
     CompletableFuture<Void> prove() {
         Round round = new Round(division.getInfo().getCurrentTerm(), division.getRaftConf());
         round.begin();
         return round.proof;
     }
 
-    /// One question to all other members.
+    /// One round of requests that asks all other voters for their terms.
     private final class Round {
         private final long term;
         private final Collection<RaftPeer> current;
@@ -70,7 +72,7 @@ final class LeadershipProof {
             others.addAll(previous);
             others.removeIf(peer -> peer.getId().equals(division.getId()));
             unanswered = others.size();
-            judge();
+            decide();
             for (RaftPeer peer : others) {
                 var _ = calls.call(Target.of(RaftMembers.member(peer)), method, Bytes.EMPTY, timeout)
                         .whenComplete((answer, failure) -> answered(
@@ -83,16 +85,16 @@ final class LeadershipProof {
             if (isSameTerm) {
                 agreed.add(peer);
             }
-            judge();
+            decide();
         }
 
-        private synchronized void judge() {
+        private synchronized void decide() {
             boolean isLeader =
                     division.getInfo().isLeader() && division.getInfo().getCurrentTerm() == term;
             if (isLeader && isMajority(current) && (previous.isEmpty() || isMajority(previous))) {
                 proof.complete(null);
             } else if (unanswered == 0 || !isLeader) {
-                proof.completeExceptionally(new IOException("no majority confirms that this node leads"));
+                proof.completeExceptionally(new IOException("no majority confirms that this node is the leader"));
             }
         }
 

@@ -13,20 +13,21 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/// Removes the beginning of the log from the disk on request, for an erasure. Ratis only removes whole segments that
-/// are closed and covered by a snapshot, so this takes three steps: close the segment, take a snapshot after it,
-/// purge.
+/// Deletes the beginning of the log from the disk on request, as part of an erasure. Ratis deletes only whole
+/// segments that are closed and covered by a snapshot. The deletion therefore takes three steps: close the open
+/// segment, take a snapshot after it, and purge the log.
 ///
-/// Ratis has no public method to close a segment, so reflection finds the internal ones, as in [ReplayedSegments]. For
-/// one thread.
+/// Ratis has no public method to close a segment, so the internal methods are called by reflection, as in
+/// [ReplayedSegments]. Only one thread may use this class.
 ///
-/// @param appendNothing has the leader append an empty entry: snapshots are only begun and finished after an entry
+/// @param appendNothing makes the leader append an empty entry, because snapshots are started and finished only
+///     after an entry
 record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, Runnable appendNothing) {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)(?:\\.md5)?");
 
-    /// See [dev.lockstep.cluster.consensus.Consensus#discardUpTo]. The files alone say which step is next, also after a
-    /// kill.
+    /// Takes the next step (see [dev.lockstep.cluster.consensus.Consensus#discardUpTo]). The next step is derived
+    /// only from the files on disk, so the deletion resumes after a crash.
     boolean step(long logIndex) throws IOException {
         RaftStorageDirectory home = division.getRaftStorage().getStorageDir();
         List<Matcher> segments = named(home.getCurrentDir().toPath(), SEGMENT, logIndex);
@@ -57,7 +58,7 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
         return true;
     }
 
-    /// The names in a directory whose first number is at most `logIndex`.
+    /// Returns the matches for the file names in a directory whose first number is at most `logIndex`.
     private static List<Matcher> named(Path directory, Pattern name, long logIndex) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> name.matcher(file.getFileName().toString()))
@@ -66,7 +67,8 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
         }
     }
 
-    /// As Ratis does when it installs a snapshot. It opens the next segment with the next entry.
+    /// Closes the open segment in the same way as Ratis does when it installs a snapshot. Ratis opens a new
+    /// segment for the next entry.
     private void closeOpenSegment(long logIndex) {
         RaftLogBase log = (RaftLogBase) division.getRaftLog();
         try (var _ = log.writeLock()) {
@@ -87,7 +89,8 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
                         .invoke(cache, false);
             }
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 }

@@ -27,7 +27,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the members or the leader, on the leader. Thread-safe.
+/// Changes the membership or transfers the leadership. This class runs on the leader. Thread-safe.
 ///
 /// @param writeNothing appends an empty entry to the log
 record MemberChanges(
@@ -47,7 +47,8 @@ record MemberChanges(
         Collection<RaftPeer> voters = now.getCurrentPeers();
         Collection<RaftPeer> learners = now.getCurrentPeers(RaftPeerRole.LISTENER);
         if (change.standing() != Standing.GONE && RaftMembers.isNameTaken(change.member(), voters, learners)) {
-            return failed("the cluster has a node " + change.member().node() + " with another store");
+            return failed("the cluster already has a node " + change.member().node()
+                    + " with a different state directory");
         }
         Optional<String> obstacle = change.obstacle(
                 voters.stream().map(RaftMembers::member).toList(),
@@ -61,7 +62,8 @@ record MemberChanges(
         boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
         if (isVoter
                 && (change.standing() == Standing.LEARNER || change.standing().isReader())) {
-            // Ratis leaves such a node in the role of a follower, and closes its log at its next election.
+            // A voter is never demoted, because Ratis would leave it in the follower role and close its log at
+            // its next election.
             return CompletableFuture.completedFuture(now.getLogEntryIndex());
         }
         SetConfigurationRequest request = new SetConfigurationRequest(
@@ -90,8 +92,8 @@ record MemberChanges(
         return changed.whenComplete((index, failure) -> feeding.cancel(false));
     }
 
-    /// Ratis may also take a newcomer whose sender has failed for one that has caught up. Only the next leader sends to
-    /// it.
+    /// Gives up the leadership if a new member has no running sender. Ratis may mistake a new node whose sender
+    /// has failed for a node that has caught up, and only the next leader would send entries to that node.
     private void requireSender(RaftPeerId member) {
         if (division.getInfo().isLeader()
                 && !member.equals(server.getId())
@@ -101,11 +103,13 @@ record MemberChanges(
         }
     }
 
-    /// Keeps a joining node supplied with entries. Ratis sends it entries only while new ones arrive, so on an
-    /// idle cluster this method writes empty ones. Ratis drops a silent joining node only while no entries
-    /// arrive, or when this node stops leading; until then it accepts no other change. So this method stops
-    /// writing entries when the joining node falls silent, and later gives up leadership. It does so at once if
-    /// the sender has failed, because Ratis starts only those of members again.
+    /// Keeps a joining node supplied with log entries. Ratis sends entries to a joining node only while new
+    /// entries arrive, so this method writes empty entries on an idle cluster.
+    ///
+    /// Ratis abandons an unresponsive joining node only while no entries arrive, or when this node loses the
+    /// leadership. Until then it accepts no other membership change. This method therefore stops writing entries
+    /// when the joining node stops responding, and later gives up the leadership. It gives up the leadership
+    /// immediately if the sender has failed, because Ratis restarts only the senders of members.
     private void feed(MemberChange change, CompletableFuture<Long> changed) {
         RaftPeerId joiner = RaftMembers.peerId(change.member());
         boolean isComing = change.standing() != Standing.GONE && !RaftMembers.isIn(joiner, division.getRaftConf());
@@ -117,7 +121,7 @@ record MemberChanges(
         }
     }
 
-    /// @return empty if no sender runs for the peer
+    /// @return the milliseconds since the peer last responded, or empty if no sender is running for the peer
     OptionalLong silentMillis(RaftPeerId peer) {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getId().getId().equals(peer.toByteString()))
@@ -125,7 +129,7 @@ record MemberChanges(
                 .findFirst();
     }
 
-    /// @param to null for any node that is elected
+    /// @param to the new leader, or null to step down and let any node be elected
     CompletableFuture<Long> transfer(@Nullable RaftPeerId to) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 client, server.getId(), division.getGroup().getGroupId(), calls.incrementAndGet(), to, 10_000);

@@ -18,13 +18,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// The proposals of this node that the leader has not answered yet. The leader writes its own directly into the log;
-/// other nodes send theirs to it in one call each. No proposal fails because its line is thin. Thread-safe.
+/// Tracks the proposals of this node that the leader has not answered yet. The leader writes its own proposals
+/// directly to the log. Other nodes send each proposal to the leader in a separate call. A proposal never fails
+/// merely because the link is slow. Thread-safe.
 final class OwnProposals {
     static final String PROPOSE = PeerPort.LOG_CALLS + "offer";
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// A node that stops leading may never answer.
+    /// The timeout for the leader's own proposals, which may never complete if this node loses the leadership.
     private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int NEAR = Integer.MAX_VALUE;
@@ -42,7 +43,7 @@ final class OwnProposals {
         this.succession = succession;
     }
 
-    /// @param entered completes once this node has committed the command as the leader
+    /// @param entered completes once this node, as the leader, has committed the command
     CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
         long millis = LOCAL_TIMEOUT.toMillis()
                 + 1000 * enteredBytes.addAndGet(command.size()) / PeerLine.BYTES_PER_SECOND_MIN;
@@ -74,13 +75,14 @@ final class OwnProposals {
                 .thenApply(answer -> answer.buffer().getLong());
     }
 
-    /// A leader that has fallen silent answers no more, and the next one can take these proposals at once.
+    /// Fails all pending proposals. The previous leader may never answer them, and the new leader can accept them
+    /// immediately.
     void leaderHasChanged() {
-        open.values().forEach(call -> call.completeExceptionally(new IOException("another node leads")));
+        open.values().forEach(call -> call.completeExceptionally(new IOException("the leader has changed")));
     }
 
-    /// See [RatisConsensus#windowBytes]. The line is that to the leader, or, on the leader, the thinnest one to its
-    /// best majority.
+    /// Returns the congestion window for proposals (see [RatisConsensus#windowBytes]). A follower uses the link
+    /// to the leader. The leader uses the slowest link within its best-connected majority.
     int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
         int bytes = leader.equals(self)
                 ? voters.stream()
@@ -94,7 +96,7 @@ final class OwnProposals {
     }
 
     private int windowBytes(NodeId peer, Function<PeerLine, CongestionWindow> window) {
-        PeerLine line = port.lines().to(peer);
-        return line.isFar() ? window.apply(line).bytes() : NEAR;
+        PeerLine link = port.lines().to(peer);
+        return link.isFar() ? window.apply(link).bytes() : NEAR;
     }
 }

@@ -15,28 +15,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the proposals of a node in order on their way to the leader, although their calls run in parallel.
+/// Preserves the order of a node's proposals on their way to the leader, although the calls run in parallel.
 ///
-/// The node numbers its proposals, and the leader accepts each one only after its predecessor. After a failed proposal
-/// or a change of leader, the node starts a new *stream* of numbers. Thread-safe.
+/// The node numbers its proposals, and the leader accepts each proposal only after its predecessor. After a
+/// failed proposal or a change of leader, the node starts a new *stream* of numbers. Thread-safe.
 final class ProposalOrder {
-    /// Streams that a leader remembers. Proposals of a forgotten stream fail, and the node starts a new one.
+    /// The maximum number of streams that a leader remembers. Proposals of a forgotten stream fail, and the node
+    /// then starts a new stream.
     private static final int STREAMS_MAX = 256;
-    /// How long the leader waits for a preceding proposal, which a smaller one may overtake on a thin line.
+    /// How long the leader waits for a preceding proposal. On a slow link, a small proposal may overtake a larger
+    /// one.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// Used by the node that proposes.
+    /// The leader of the current stream. The proposing node uses this field and the next two.
     private @Nullable Member leader;
     private long stream;
     private long nextNumber;
 
-    /// Used by the leader.
+    /// The progress of each stream, in least-recently-used order. Only the leader uses this field.
     private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
 
     /// An encoded proposal, and the stream that its number belongs to.
     record Numbered(long stream, Frame frame) {}
 
-    /// Numbers a proposal to the leader, in the order of the calls.
+    /// Assigns the next sequence number to a proposal for the leader, in the order in which this method is
+    /// called.
     synchronized Numbered number(Member to, Bytes command) {
         if (!to.equals(leader)) {
             leader = to;
@@ -63,7 +66,7 @@ final class ProposalOrder {
 
     /// Calls `entering` with the command once all proposals with lower numbers have entered the log.
     ///
-    /// @throws IOException if one of them does not arrive in time
+    /// @throws IOException if an earlier proposal does not arrive in time
     <T> T inTurn(Bytes frame, Entering<T> entering) throws IOException, InterruptedException {
         Wire.NumberedProposal proposal = Messages.decode(Wire.NumberedProposal.parser(), frame);
         awaitTurn(proposal.getStream(), proposal.getNumber());

@@ -7,14 +7,16 @@ import java.util.UUID;
 
 /// The settings with which a node starts the log.
 ///
-/// @param group                  the id of the cluster
-/// @param self                   this node, one of `members` unless it joins
-/// @param members                the founding members; empty for a node that joins a running cluster
-/// @param directory              contains the log
-/// @param isNew                  whether the directory may be formatted: true only at the first start of a store
-/// @param snapshotTriggerEntries most entries between two snapshots; each snapshot lets the log be compacted
-/// @param segmentBytesMax        size of one log file
-/// @param silenceMillis          shortest time without a message from the leader before an election
+/// @param group the id of the cluster
+/// @param self this node, which is one of `members` unless it joins a running cluster
+/// @param members the founding members, or an empty list for a node that joins a running cluster
+/// @param directory the directory that contains the log
+/// @param isNew whether the directory may be formatted, which is true only at the first start of a store
+/// @param snapshotTriggerEntries the maximum number of entries between two snapshots. Each snapshot allows the
+///     log to be compacted
+/// @param segmentBytesMax the maximum size of one log file
+/// @param silenceMillis the minimum election timeout, which is the time without a message from the leader before
+///     an election starts
 public record RatisConfig(
         UUID group,
         Member self,
@@ -27,7 +29,8 @@ public record RatisConfig(
     public static final long SNAPSHOT_TRIGGER_ENTRIES = 20_000;
     public static final long SNAPSHOT_BYTES_MIN = 64 << 20;
     public static final int SEGMENT_BYTES_MAX = 4 << 20;
-    /// With less, nodes on small machines lose leadership under load.
+    /// The default minimum election timeout. With a shorter timeout, nodes on small machines lose the leadership
+    /// under load.
     public static final int SILENCE_MILLIS = 500;
 
     public RatisConfig {

@@ -90,7 +90,8 @@ public final class RatisConsensus implements Consensus {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(2500);
     private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(30);
-    /// A healthy peer sends messages to the log several times a second.
+    /// The time without a message after which a peer counts as unresponsive. A healthy peer sends Raft messages
+    /// several times per second.
     private static final long UNHEARD_MILLIS = 1_500;
 
     private final RatisConfig config;
@@ -150,7 +151,8 @@ public final class RatisConsensus implements Consensus {
             patience.adjust();
         };
         this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
-            // The log of a division that has ended cannot be read. The state machine reports why it has ended.
+            // The log of a stopped division cannot be read, so this failure is ignored. The state machine reports
+            // why the division stopped.
             if (division.getInfo().isAlive()) {
                 machine.failed(defect);
             }
@@ -168,7 +170,7 @@ public final class RatisConsensus implements Consensus {
                 Files.exists(config.directory().resolve(config.group().toString()));
         if (!isFormatted && !config.isNew()) {
             throw new IOException("the log is missing: " + config.directory()
-                    + "; if its disk was replaced: lockstep members replace "
+                    + "; if its disk was replaced, run on a healthy server: lockstep members replace "
                     + config.self().node());
         }
         Path home = config.directory().resolve(config.group().toString());
@@ -181,8 +183,8 @@ public final class RatisConsensus implements Consensus {
         }
         kept.endInterruptedPromotion(config.self());
         long lastClosedIndex = ReplayedSegments.lastIndex(home.resolve("current"));
-        // A joining node has no vote until the leader makes it a voter. Ratis also falls back to this list while a
-        // snapshot replaces the stored one, and a founder must not elect itself then.
+        // A joining node has no vote until the leader makes it a voter. Ratis also falls back to this list while
+        // a snapshot replaces the stored member list, and a founder must not elect itself during that time.
         List<RaftPeer> peers = config.members().isEmpty() || !kept.known().isEmpty()
                 ? List.of(RaftMembers.learner(config.self()))
                 : config.members().stream().map(RaftMembers::peer).toList();
@@ -223,9 +225,10 @@ public final class RatisConsensus implements Consensus {
         return consensus;
     }
 
-    /// Makes a stopped node the only member of its cluster, because a majority of the others is permanently lost.
+    /// Makes a stopped node the only member of its cluster, after a majority of the voters has been lost
+    /// permanently.
     ///
-    /// @param directory contains the log
+    /// @param directory the directory that contains the log
     /// @return the other members, which must never run again with their old data
     public static List<Member> keepOnly(Path directory, UUID group, Member survivor) throws IOException {
         return new MembersFile(directory.resolve(group.toString())).keepOnly(survivor);
@@ -233,8 +236,8 @@ public final class RatisConsensus implements Consensus {
 
     private static void startLog(RatisConfig config, Address listen, RaftServer server, CatalogStateMachine machine)
             throws IOException {
-        String damaged = "the log in " + config.directory() + " is damaged or incomplete: this store cannot go on; on a"
-                + " living node: lockstep members replace " + config.self().node();
+        String damaged = "the log in " + config.directory() + " is damaged or incomplete: this node's state is"
+                + " unusable; run on a healthy server: lockstep members replace " + config.self().node();
         try {
             server.start();
         } catch (IOException | RuntimeException failed) {
@@ -255,18 +258,19 @@ public final class RatisConsensus implements Consensus {
         RestingThreads.rest(server, started);
     }
 
-    /// Why the log ended although nobody closed it.
+    /// Returns the reason why the log stopped although it was not closed.
     private static IOException whyStopped(RaftServer.Division division) {
         return RaftMembers.isIn(division.getId(), division.getRaftConf())
                 ? new IOException("the log stopped by itself")
                 : new RemovedFromCluster(RaftMembers.node(division.getId()));
     }
 
-    /// Refuses a log that lacks entries which this store has confirmed. Without the snapshot before a compacted
-    /// log, the state would silently stop changing. With a shorter log, the store could vote for a candidate that
-    /// lacks commits.
+    /// Refuses a log that lacks entries that this node has acknowledged. If the snapshot that precedes a
+    /// compacted log is missing, the state would silently stop changing. If the log is too short, the node could
+    /// vote for a candidate that lacks commits.
     ///
-    /// @param appliedIndex of the state, which only contains entries that were durable in the log
+    /// @param appliedIndex the applied index of the state machine, which contains only entries that were durable
+    ///     in the log
     private static void requireUnbroken(
             RatisConfig config, RaftServer server, CatalogStateMachine machine, long appliedIndex) throws IOException {
         RaftLog log = server.getDivision(RaftGroupId.valueOf(config.group())).getRaftLog();
@@ -275,13 +279,14 @@ public final class RatisConsensus implements Consensus {
         TermIndex newest = log.getLastEntryTermIndex();
         long last = Math.max(0, Math.max(covered, newest == null ? covered : newest.getIndex()));
         String broken = log.getStartIndex() > covered + 1
-                ? "begins at " + log.getStartIndex() + ", and the snapshot before it is missing"
-                : appliedIndex > last ? "ends at " + last + ", but had " + appliedIndex : "";
+                ? "begins at index " + log.getStartIndex() + ", and the snapshot before it is missing"
+                : appliedIndex > last ? "ends at index " + last + ", but had already reached index "
+                        + appliedIndex : "";
         if (!broken.isEmpty()) {
             machine.stopping();
             server.close();
             throw new LostStore("the log in " + config.directory() + " " + broken
-                    + ": this store cannot go on; on a living node: lockstep members replace "
+                    + ": this node's state is unusable; run on a healthy server: lockstep members replace "
                     + config.self().node());
         }
     }
@@ -291,7 +296,7 @@ public final class RatisConsensus implements Consensus {
     @Override
     public CompletableFuture<Long> propose(Bytes command) {
         if (!proposals.tryAcquire()) {
-            return failed("too many proposals under way");
+            return failed("too many proposals are in flight");
         }
         return proposeAtLeader(command).whenComplete((index, failure) -> proposals.release());
     }
@@ -301,7 +306,7 @@ public final class RatisConsensus implements Consensus {
             return own.await(command, enter(command));
         }
         if (!isAdmissible(command)) {
-            return failed("not a command");
+            return failed("the command is malformed or too large");
         }
         Member leader = leader();
         return leader == null ? failed("no leader is known") : own.forward(leader, command);
@@ -331,11 +336,12 @@ public final class RatisConsensus implements Consensus {
 
     private CompletableFuture<Long> enter(Bytes command) {
         FailPoint.LOG_ENTERING.pass();
-        return isAdmissible(command) ? write(LogFrame.command(command)) : failed("not a command");
+        return isAdmissible(command) ? write(LogFrame.command(command)) : failed(
+                "the command is malformed or too large");
     }
 
-    /// A leader that is asked to write an entry larger than its limit steps down, and released builds propose such
-    /// commands again and again.
+    /// Returns whether a command may enter the log. The size is checked because a leader steps down if it is
+    /// asked to write an entry above its size limit, and released versions propose such commands repeatedly.
     private boolean isAdmissible(Bytes command) {
         return command.size() <= Limits.COMMAND_BYTES_MAX && machine.isReadable(command);
     }
@@ -344,8 +350,8 @@ public final class RatisConsensus implements Consensus {
         return submit(message, RaftClientRequest.writeRequestType()).thenApply(RaftClientReply::getLogIndex);
     }
 
-    /// Returns an index that covers everything committed before the call, after proof that this node was the only
-    /// leader at some moment since the call.
+    /// Returns a log index that covers everything that was committed before the call. The result is available
+    /// only after a majority has confirmed that this node was the only leader at some point after the call.
     private CompletableFuture<Long> read() {
         CompletableFuture<Void> proof = leadership.prove();
         return submit(Message.EMPTY, RaftClientRequest.readRequestType())
@@ -364,7 +370,8 @@ public final class RatisConsensus implements Consensus {
                 .setType(type)
                 .build();
         try {
-            // `server` would pass the request to another thread and wait for it.
+            // The request goes directly to the division, because `server` would pass it to another thread and
+            // wait.
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
                     .thenApply(RatisConsensus::checked);
@@ -376,7 +383,7 @@ public final class RatisConsensus implements Consensus {
     static RaftClientReply checked(RaftClientReply reply) {
         if (!reply.isSuccess()) {
             throw new CompletionException(
-                    new IOException("not done: " + Causes.text(reply.getException()), reply.getException()));
+                    new IOException("the request failed: " + Causes.text(reply.getException()), reply.getException()));
         }
         return reply;
     }
@@ -394,7 +401,8 @@ public final class RatisConsensus implements Consensus {
                 .thenApply(answer -> answer.buffer().getLong());
     }
 
-    /// Answers the calls of other nodes, most of them only as the leader. Called on a virtual thread of its own.
+    /// Answers the calls of other nodes. Most calls are answered only if this node is the leader. Each call runs
+    /// on its own virtual thread.
     Bytes serve(String method, Bytes request) throws IOException {
         if (method.equals(TERM)) {
             return leadership.answer();
@@ -406,7 +414,7 @@ public final class RatisConsensus implements Consensus {
             return confirmed.told(request);
         }
         if (!division.getInfo().isLeader()) {
-            throw new IOException("not the leader");
+            throw new IOException("the called node is not the leader");
         }
         try {
             CompletableFuture<Long> answer = switch (method) {
@@ -424,9 +432,9 @@ public final class RatisConsensus implements Consensus {
                     .array());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
+            throw new IOException("the node is stopping", interrupted);
         } catch (ExecutionException | TimeoutException failure) {
-            throw new IOException("not done: " + Causes.text(failure), failure);
+            throw new IOException("the request failed: " + Causes.text(failure), failure);
         }
     }
 
@@ -438,8 +446,8 @@ public final class RatisConsensus implements Consensus {
                 .thenAccept(index -> {});
     }
 
-    /// The peers from which this node should receive messages and does not. A leader expects them from its
-    /// followers and learners; without a leader, every peer is asked.
+    /// Returns the peers from which this node should receive messages but does not. A leader expects messages
+    /// from its followers and learners. If there is no leader, all other voters are returned.
     private Set<RaftPeer> unheard() {
         DivisionInfo info = division.getInfo();
         Set<RaftPeer> unheard = new HashSet<>(info.isLeader() || info.getLeaderId() == null ? peers() : List.of());
@@ -485,8 +493,8 @@ public final class RatisConsensus implements Consensus {
         return division.getRaftConf().getAllPeers();
     }
 
-    /// The current leader; null if unknown. Also null while this node is not a member yet, because the others
-    /// would refuse its calls.
+    /// Returns the current leader, or null if it is unknown. Also returns null while this node is not a member
+    /// yet, because the other members would refuse its calls.
     private @Nullable Member leader() {
         RaftPeerId leader = RaftMembers.isIn(server.getId(), division.getRaftConf())
                 ? division.getInfo().getLeaderId()
@@ -500,7 +508,7 @@ public final class RatisConsensus implements Consensus {
         return RatisStatus.of(division, leader());
     }
 
-    /// Whether this node found at its start that its log had been restored to an older state.
+    /// Returns whether this node detected at startup that its log had been restored to an older state.
     public boolean isOlder() {
         return isOlder;
     }
@@ -509,8 +517,8 @@ public final class RatisConsensus implements Consensus {
         return CompletableFuture.failedFuture(new IOException(reason));
     }
 
-    /// Ratis closes the log first, and then waits without a limit for all connections of its server to end. So
-    /// this method waits only for a limited time.
+    /// Closes the log, and waits only for a limited time. Ratis closes the log first, but then waits indefinitely
+    /// for all connections of its server to close.
     @Override
     public void close() {
         eachSecond.close();
@@ -530,7 +538,7 @@ public final class RatisConsensus implements Consensus {
         } catch (TimeoutException unended) {
             log.atInfo().log("peer connections did not close in time");
         } catch (ExecutionException failure) {
-            throw new IllegalStateException("closing the log", failure.getCause());
+            throw new IllegalStateException("cannot close the log", failure.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

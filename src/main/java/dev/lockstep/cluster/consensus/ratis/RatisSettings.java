@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The settings of Ratis, with reasons.
+/// Builds the Ratis configuration. The comments explain why the values differ from the defaults.
 final class RatisSettings {
 
     private RatisSettings() {}
@@ -34,9 +34,10 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
-        // Limits the entries that a returning node receives before it has applied any of them, see StoredEntries.
+        // This limits the entries that a returning node receives before it has applied any of them (see
+        // StoredEntries).
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
-        // The default pools grow with the number of cores; these threads mostly wait.
+        // The default thread pools grow with the number of cores, although these threads mostly wait.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 4);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 4);
         GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 8);
@@ -47,31 +48,31 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2L * config.silenceMillis()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(300));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(600));
-        // By default a leader that has lost its majority is no candidate for ten seconds. If it alone has the newest
-        // entries and a third member is down, nobody can be elected for so long.
+        // By default, a leader that has lost its majority does not stand for election for ten seconds. If only
+        // that node has the newest entries and a third member is down, no leader can be elected during that time.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2L * config.silenceMillis()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(2000));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
-        // By default a node ends after a pause of a minute, for example in a paused container or a virtual
-        // machine that is being copied.
+        // By default, Ratis shuts down after a process pause of one minute. Such a pause occurs, for example, in
+        // a paused container or in a virtual machine that is being copied.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
     }
 
     private static void log(RaftProperties properties, RatisConfig config) {
         Path directory = config.directory();
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
-        // This would write an extra entry, with an extra fsync, for every commit. A node learns the commit index
-        // again when it starts.
+        // Log metadata would add an entry, and therefore an fsync, for every commit. It is not needed, because a
+        // node learns the commit index again when it starts.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // With this setting, a follower of Ratis 3.3.0 confirms entries that it has not appended. If the leader
-        // sends entries again together with newer ones while the first request is still being written, the
-        // follower appends nothing of the second request. The leader counts those entries as stored and never
-        // sends them again.
+        // If composing is enabled, a Ratis 3.3.0 follower acknowledges entries that it has not appended. This
+        // happens when the leader resends entries together with newer ones while the first request is still being
+        // written. The follower appends nothing from the second request, but the leader counts its entries as
+        // stored and never resends them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytesMax()));
-        // Ratis writes zeros ahead of the entries. With 4 MB at once, 10,000 small files took a fifth more of the
-        // disk.
+        // Ratis preallocates the log by writing zeros. With steps of 4 MB, a test with 10,000 small files used
+        // the disk 20 % more.
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties, SizeInBytes.valueOf(Math.min(64 << 10, config.segmentBytesMax())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
@@ -81,25 +82,27 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Limits.LOG_QUEUE_BYTES_MAX));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1024);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(Limits.LOG_QUEUE_BYTES_MAX));
-        // Also the limit of one entry. A leader that is asked to write a larger one steps down, so Consensus refuses it
-        // before.
+        // This is also the size limit of one entry. A leader steps down if it is asked to write a larger entry,
+        // so Consensus refuses such a command first.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
                 properties, SizeInBytes.valueOf(Limits.LOG_ENTRY_BYTES_MAX));
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, millis(1));
-        // Lets a node catch up at once after a long absence; by default the leader tries only every 5 s.
+        // This lets a node catch up immediately after a long absence. By default, the leader retries only every 5
+        // s.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 500ms,100000000");
     }
 
     private static void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        // Ratis asks the state machine after each entry, and SnapshotPace decides.
+        // With a threshold of 1, Ratis asks the state machine for a snapshot after each entry, and SnapshotPace
+        // decides.
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // By default a part is larger than a message may be, which ends the leader.
+        // The default chunk size exceeds the maximum message size, which would stop the leader.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf(SnapshotSender.PART_BYTES));
-        // Compacts the log even if a node is dead; that node gets a snapshot when it is back.
+        // The log is compacted even if a node is down. That node receives a snapshot when it returns.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }

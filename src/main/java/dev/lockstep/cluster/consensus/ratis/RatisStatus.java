@@ -13,11 +13,11 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the status of a division of Ratis.
+/// Converts the status of a Ratis division to a [ConsensusStatus].
 final class RatisStatus {
     private RatisStatus() {}
 
-    /// @param leader null if unknown
+    /// @param leader the current leader, or null if it is unknown
     static ConsensusStatus of(RaftServer.Division division, @Nullable Member leader) {
         DivisionInfo info = division.getInfo();
         boolean hasQuorum = info.isLeader() ? info.isLeaderReady() : leader != null;
@@ -41,7 +41,7 @@ final class RatisStatus {
         List<ConsensusStatus.Peer> found = new ArrayList<>();
         DivisionInfo info = division.getInfo();
         var leaderInfo = info.getRoleInfoProto().getLeaderInfo();
-        // Null if this node has just stopped leading.
+        // Ratis returns null if this node has just lost the leadership.
         long[] matches = Objects.requireNonNullElse(info.getFollowerMatchIndices(), new long[0]);
         for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
             if (peer.getId().equals(division.getId())) {

@@ -6,19 +6,19 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.util.TimeDuration;
 
-/// Lengthens the deadlines of a sender by the time that its bytes may need on a thin line. After its deadline Ratis
-/// 3.3.0 sends entries again. It reads this setting once, so reflection finds the field.
-/// Used by the sender's thread.
+/// Extends the request timeout of a sender by the time that its bytes may need on a slow link. Ratis 3.3.0
+/// resends entries when the timeout expires. It reads the setting only once, so this class sets the field by
+/// reflection. Only the sender's thread uses this class.
 final class SenderDeadlines {
     private final GrpcLogAppender sender;
-    private final PeerLine line;
+    private final PeerLine link;
     private final Field request = field("requestTimeoutDuration");
 
     private final TimeDuration usualRequest;
 
-    SenderDeadlines(GrpcLogAppender sender, PeerLine line) {
+    SenderDeadlines(GrpcLogAppender sender, PeerLine link) {
         this.sender = sender;
-        this.line = line;
+        this.link = link;
         try {
             this.usualRequest = (TimeDuration) request.get(sender);
 
@@ -27,15 +27,15 @@ final class SenderDeadlines {
         }
     }
 
-    /// For the next request.
+    /// Sets the timeout for the next request.
     ///
-    /// @param bytes of its entries, and of those before it that are not confirmed
+    /// @param bytes the size of the entries in that request, plus all earlier unacknowledged entries
     void allowEntries(long bytes) {
         set(request, longer(usualRequest, bytes));
     }
 
     private TimeDuration longer(TimeDuration usual, long bytes) {
-        return usual.add(line.allowance(bytes).toMillis(), TimeUnit.MILLISECONDS);
+        return usual.add(link.allowance(bytes).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void set(Field field, Object value) {
@@ -57,6 +57,7 @@ final class SenderDeadlines {
     }
 
     private static IllegalStateException anotherVersion(ReflectiveOperationException cause) {
-        return new IllegalStateException("another version of Ratis than this was written for", cause);
+        return new IllegalStateException(
+                "unsupported Ratis version: an internal field or method is not accessible", cause);
     }
 }

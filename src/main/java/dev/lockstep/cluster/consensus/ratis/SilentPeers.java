@@ -15,17 +15,17 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Detects when a silent peer can be reached again, and closes the log's connection to it, so that the log opens
-/// a new one. After a network failure the old connection may be dead for minutes, because TCP and gRPC double the
-/// pause before each new attempt. Sends nothing while the log receives messages from all peers.
+/// Detects when an unresponsive peer is reachable again, and closes the Raft connection to that peer, so that
+/// Ratis opens a new one. After a network failure the old connection may stay dead for minutes, because TCP and
+/// gRPC use exponential backoff. This class sends no probes while Ratis receives messages from all peers.
 ///
 /// Thread-safe.
 final class SilentPeers {
-    /// Unanswered questions in a row after which a connection counts as lost. After a shorter failure TCP
-    /// recovers by itself, in as much time as the failure took.
+    /// The number of consecutive unanswered probes after which a connection counts as lost. After a shorter
+    /// outage, TCP recovers by itself within about the duration of the outage.
     private static final int LOST = 2;
-    /// Answered questions in a row after which the connection counts as lost, because the log still receives
-    /// nothing from the peer. High, because a large message on a slow line may take that long.
+    /// The number of consecutive answered probes after which a connection counts as lost, if Ratis still receives
+    /// nothing from the peer. The number is high, because a large message on a slow link may take that long.
     private static final int DEAF = 30;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -36,16 +36,16 @@ final class SilentPeers {
     private final Consumer<RaftPeerId> reconnect;
     private final Map<RaftPeerId, Replies> asked = new HashMap<>();
 
-    /// The answers of one peer since it fell silent.
+    /// The probe results for one peer since it stopped responding.
     private static final class Replies {
         private boolean isAwaited;
         private int missing;
         private int given;
     }
 
-    /// @param question  a call that every member answers
-    /// @param silent    the peers from which the log has received nothing for a while
-    /// @param reconnect closes the log's connection to a peer; must not block
+    /// @param question the name of the call to use as a probe, which every member must answer
+    /// @param silent supplies the peers from which Ratis has received nothing for a while
+    /// @param reconnect closes the Raft connection to a peer; must not block
     SilentPeers(PeerCalls calls, String question, Supplier<Set<RaftPeer>> silent, Consumer<RaftPeerId> reconnect) {
         this.calls = calls;
         this.question = question;
@@ -53,16 +53,16 @@ final class SilentPeers {
         this.reconnect = reconnect;
     }
 
-    /// Closes the log's connection to a peer, on a thread of its own.
+    /// Returns an action that closes the Raft connection to a peer on a separate thread.
     static Consumer<RaftPeerId> reconnecting(RaftServer server) {
         return peer -> Thread.ofVirtual().name("reconnect").start(() -> {
-            // Otherwise Ratis waits 3 s for the calls on a dead connection to end.
+            // Without the interrupt, Ratis would wait 3 s for the calls on the dead connection to finish.
             Thread.currentThread().interrupt();
             server.getServerRpc().handleException(peer, new IOException("connected again"), true);
         });
     }
 
-    /// Asks each silent peer that has no unanswered question. Must be called every second.
+    /// Probes each unresponsive peer that has no probe in flight. Must be called once per second.
     synchronized void ask() {
         Set<RaftPeer> now = silent.get();
         asked.keySet().retainAll(now.stream().map(RaftPeer::getId).toList());

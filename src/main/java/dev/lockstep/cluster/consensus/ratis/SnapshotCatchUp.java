@@ -13,20 +13,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets one follower catch up by a snapshot.
+/// Brings one follower up to date with a snapshot.
 ///
-/// 1. A newcomer waits for a new snapshot if that is cheaper than replaying the log since the last one.
+/// 1. A new member waits for a new snapshot if that is cheaper than replaying the log since the last snapshot.
 /// 2. [SnapshotSender] sends the snapshot.
-/// 3. Until the follower has caught up, `Compaction` keeps the entries after the snapshot. Otherwise a transfer that
-///    takes longer than the interval between two snapshots would be followed by the next one, indefinitely.
+/// 3. `Compaction` keeps the entries after the snapshot until the follower has caught up. Otherwise, a transfer
+///    that takes longer than the interval between two snapshots would be followed by another transfer,
+///    indefinitely.
 ///
-/// Used by the thread of the follower's [EntrySender], except for [#neededIndex].
+/// Only the thread of the follower's [EntrySender] uses this class, except for [#neededIndex].
 final class SnapshotCatchUp {
-    /// A snapshot waits for a sync point, which a halted folder may never reach. After this time, the newcomer
-    /// gets the previous snapshot and the log.
+    /// The maximum time to wait for a new snapshot. A snapshot waits for a sync point, which a halted folder may
+    /// never reach. After this time, the new member receives the previous snapshot and the log.
     private static final Duration NEW_SNAPSHOT_MAX = Duration.ofSeconds(60);
 
-    /// The log is not kept for a follower that has been silent for this long.
+    /// Log entries are no longer kept for a follower that has not responded for this long.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final long RETRY_PAUSE_MILLIS = 1000;
@@ -36,28 +37,28 @@ final class SnapshotCatchUp {
     private final GrpcLogAppender sender;
     private final FollowerInfo follower;
     private final CatalogStateMachine machine;
-    private final PeerLine line;
+    private final PeerLine link;
     private final long createdNanos = System.nanoTime();
     private final long snapshotIndexAtFirst;
 
-    /// Of the snapshot that was sent last, until the follower has caught up.
+    /// The log index of the snapshot that was sent last. It is reset when the follower has caught up.
     private volatile long sentIndex = NOTHING;
 
-    /// After a failure, the next transfer waits until the follower has answered a heartbeat after this time.
-    /// Otherwise the snapshot would be read again and again for a member that is switched off.
+    /// After a failed transfer, the next transfer waits until the follower has answered a heartbeat later than
+    /// this time. Otherwise the snapshot would be read repeatedly for a member that is switched off.
     private @Nullable Timestamp retryAfter;
 
-    SnapshotCatchUp(GrpcLogAppender sender, PeerLine line) {
+    SnapshotCatchUp(GrpcLogAppender sender, PeerLine link) {
         this.sender = sender;
         this.follower = sender.getFollower();
         this.machine = (CatalogStateMachine) sender.getServer().getStateMachine();
-        this.line = line;
+        this.link = link;
         this.snapshotIndexAtFirst = machine.snapshotIndex();
     }
 
-    /// Sends a snapshot if the follower needs one. Blocks meanwhile.
+    /// Sends a snapshot if the follower needs one, and blocks during the transfer.
     ///
-    /// @return whether the follower may be sent entries now
+    /// @return whether log entries may be sent to the follower now
     boolean sendIfNeeded() {
         if (awaitsNewSnapshot()) {
             return false;
@@ -85,14 +86,14 @@ final class SnapshotCatchUp {
     private boolean send(SnapshotInfo snapshot) {
         sentIndex = snapshot.getIndex();
         try {
-            new SnapshotSender(sender, line).send(snapshot);
+            new SnapshotSender(sender, link).send(snapshot);
         } catch (IOException failed) {
             sentIndex = NOTHING;
             retryAfter = Timestamp.currentTime().addTimeMs(RETRY_PAUSE_MILLIS);
             log.atDebug()
                     .addKeyValue("peer", follower.getId())
                     .addKeyValue("cause", Causes.text(failed))
-                    .log("snapshot not sent; trying again");
+                    .log("the snapshot could not be sent; will retry");
             return false;
         }
         retryAfter = null;
@@ -102,7 +103,8 @@ final class SnapshotCatchUp {
         return true;
     }
 
-    /// The first entry that the log should keep for this follower; [Long#MAX_VALUE] for none. Any thread.
+    /// Returns the first log index that must be kept for this follower, or [Long#MAX_VALUE] if there is none.
+    /// Thread-safe.
     long neededIndex() {
         boolean isAlive =
                 sender.isRunning() && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENCE_MAX.toMillis();

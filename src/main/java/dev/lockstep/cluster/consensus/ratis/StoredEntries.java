@@ -29,26 +29,29 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a follower confirm entries only once they are on its disk, because the leader counts a confirmed entry
-/// towards a majority.
+/// Ensures that a follower acknowledges log entries only once they are on its disk, because the leader counts an
+/// acknowledged entry towards the majority.
 ///
-/// Ratis 3.3.0 waits only for entries that a request adds to the log in memory. If the leader sends entries again
-/// on a new connection while the first request is still being written, Ratis confirms them at once. It also
-/// checks the leader's term some time before it appends. By then this node may have voted for another leader that
-/// lacks the entries, or may have entries of that leader, which the old ones would replace.
+/// Ratis 3.3.0 waits only for the entries that a request adds to the in-memory log. If the leader resends entries
+/// on a new connection while the first request is still being written, Ratis acknowledges them immediately. Ratis
+/// also checks the leader's term some time before it appends the entries. By then, this node may have voted for a
+/// new leader that lacks these entries, or it may have received entries from the new leader that the old entries
+/// would overwrite.
 ///
-/// A node that was away receives missed entries faster than it applies them, and Ratis keeps unapplied entries in
-/// memory. So entries that are already committed are confirmed only once all entries before them are applied, or
-/// after [#APPLY_MAX].
+/// This class also applies backpressure. A node that was offline receives the missed entries faster than it
+/// applies them, and Ratis keeps unapplied entries in memory. Entries that are already committed are therefore
+/// acknowledged only once all earlier entries are applied, or after [#APPLY_MAX].
 ///
-/// A vote, too, is sent only once it is on disk.
+/// A vote is also sent only once it is on disk.
 ///
 /// Thread-safe.
 final class StoredEntries {
-    /// After this time the request fails, and the leader sends the entries again.
+    /// The maximum wait for entries to reach the disk. After this time the request fails, and the leader resends
+    /// the entries.
     private static final Duration WRITE_MAX = Duration.ofSeconds(10);
 
-    /// Shorter than the time after which the leader gives up the request and sends more entries.
+    /// The maximum wait for earlier entries to be applied. It is shorter than the timeout after which the leader
+    /// abandons the request and sends more entries.
     private static final Duration APPLY_MAX = Duration.ofMillis(1500);
 
     private static final Duration POLL_PAUSE = Duration.ofMillis(2);
@@ -64,7 +67,7 @@ final class StoredEntries {
         this.confirmed = confirmed;
     }
 
-    /// Wraps the server that answers the leader.
+    /// Wraps the Ratis server, so that its answers to other nodes have the guarantees of this class.
     static RaftServer confirmedBy(RaftServer server, ConfirmedEntries confirmed) {
         StoredEntries entries = new StoredEntries(server, confirmed);
         return (RaftServer) Proxy.newProxyInstance(
@@ -97,8 +100,10 @@ final class StoredEntries {
         return reply;
     }
 
-    /// For each part that lists the members, Ratis 3.3.0 removes its own list and then sets it again, without a lock.
-    /// An election that begins in between uses an earlier list, and stops the log if this node is no voter in it.
+    /// Removes the member list from a snapshot part if this node already has that list. For each part that
+    /// contains a member list, Ratis 3.3.0 removes its own list and then sets it again, without a lock. An
+    /// election that begins in between uses an earlier list, and stops the log if this node is not a voter in
+    /// that list.
     private static InstallSnapshotRequestProto withoutKnownMembers(
             InstallSnapshotRequestProto part, RaftServer.Division division) throws IOException {
         if (!part.hasLastRaftConfigurationLogEntryProto()) {
@@ -112,7 +117,8 @@ final class StoredEntries {
                 : part;
     }
 
-    /// Ratis moves the file with the vote into place; only syncing the directory makes that durable.
+    /// Answers a vote request, and makes a granted vote durable. Ratis renames the vote file into place, but the
+    /// rename is durable only after an fsync of the directory.
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
         confirmed.requireWhole(request, division);
@@ -164,7 +170,7 @@ final class StoredEntries {
         return known;
     }
 
-    /// Returns once the entries are in the log in memory.
+    /// Appends the entries of one request at a time. Returns once the entries are in the in-memory log.
     private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
@@ -176,8 +182,9 @@ final class StoredEntries {
                 : server.appendEntriesAsync(request);
     }
 
-    /// Answers a request whose entries are all in the log, by a heartbeat. Ratis 3.3.0 would forget each change of
-    /// members after the first of them, although its entry stays.
+    /// Handles a request whose entries are all in the log already, by passing it to Ratis as a heartbeat.
+    /// Otherwise Ratis 3.3.0 would forget every membership change after the first of these entries, although the
+    /// changes remain in the log.
     private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {
         AppendEntriesRequestProto heartbeat = request.toBuilder()
@@ -199,7 +206,8 @@ final class StoredEntries {
         Polling polling = Polling.every(POLL_PAUSE);
         try {
             if (!polling.atMost(WRITE_MAX).until(() -> isStored(request, reply))) {
-                throw new CompletionException(new IOException("the entries are not on disk after " + WRITE_MAX));
+                throw new CompletionException(new IOException("the log entries were not written to disk within "
+                        + WRITE_MAX));
             }
             polling.atMost(APPLY_MAX.minusNanos(System.nanoTime() - started)).until(() -> !isFarAhead(request));
             return reply;
@@ -209,7 +217,8 @@ final class StoredEntries {
         }
     }
 
-    /// Whether the entries are already committed, and this node has not applied all entries before them.
+    /// Returns whether the entries of the request are already committed, while this node has not applied all
+    /// earlier entries yet.
     private boolean isFarAhead(AppendEntriesRequestProto request) {
         return request.getLeaderCommit()
                         >= request.getEntries(request.getEntriesCount() - 1).getIndex()

@@ -17,13 +17,14 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a node that has something to propose start an election as soon as the leader's process has ended. Ratis
-/// would wait until heartbeats are missing, which is necessary only if a host falls silent.
+/// Lets a node with a pending proposal start an election as soon as the leader's process has exited. Ratis would
+/// wait for missing heartbeats, which is necessary only if the leader's host stops responding.
 ///
 /// Thread-safe.
 final class Succession {
     private static final Logger log = LoggerFactory.getLogger(Succession.class);
-    /// Longer than an election takes. Two elections at once would split the votes.
+    /// The delay between the election attempts of two nodes. It is longer than an election takes, because two
+    /// simultaneous elections would split the votes.
     private static final long TURN_MILLIS = 100;
 
     private final RaftServer server;
@@ -60,7 +61,7 @@ final class Succession {
             return;
         }
         try {
-            // A leader sends this request to the node to which it transfers leadership.
+            // This imitates the request that a leader sends to the node to which it transfers the leadership.
             server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(RaftRpcRequestProto.newBuilder()
                             .setRequestorId(leader.toByteString())
@@ -70,7 +71,7 @@ final class Succession {
                     .setLeaderLastEntry(last.toProto())
                     .build());
         } catch (IOException notNow) {
-            log.atDebug().addKeyValue("cause", notNow.toString()).log("no early election");
+            log.atDebug().addKeyValue("cause", notNow.toString()).log("an early election could not be started");
         }
     }
 }

@@ -4,7 +4,8 @@ import dev.lockstep.cluster.link.CongestionWindow;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The requests with entries that one follower has not confirmed, as flights of its line's window. Thread-safe.
+/// Tracks the append requests that one follower has not acknowledged yet, and counts them against the congestion
+/// window of its link. Thread-safe.
 final class UnconfirmedEntries {
     private final CongestionWindow window;
     private final Deque<Sent> requests = new ArrayDeque<>();
@@ -15,7 +16,7 @@ final class UnconfirmedEntries {
         this.window = window;
     }
 
-    /// @return the bytes of all unconfirmed entries
+    /// @return the total size of all unacknowledged entries, in bytes
     synchronized long add(long lastIndex, int bytes) {
         requests.addLast(new Sent(lastIndex, window.begin(bytes)));
         return requests.stream().mapToLong(one -> one.flight().bytes()).sum();
@@ -29,7 +30,7 @@ final class UnconfirmedEntries {
         }
     }
 
-    /// Called when no answer is awaited any more.
+    /// Forgets all requests. Called when no more answers are expected.
     synchronized void clear() {
         requests.forEach(one -> window.end(one.flight()));
         requests.clear();

@@ -1,4 +1,6 @@
-/// The ordered log, implemented with Apache Ratis. In and out: as in `consensus`. The only package that runs Raft.
+/// The ordered log, implemented with Apache Ratis, and the workarounds that Ratis needs. In: commands to propose,
+/// and membership changes. Out: commits, in the same order on every node. This is the only package that runs
+/// Raft.
 ///
 /// May use `consensus`, `consensus.ratis.snapshot`, `consensus.ratis.storage`, `consensus.transport`, `link`,
 /// `state` and `wire`.

@@ -2,9 +2,10 @@ package dev.lockstep.cluster.consensus.transport;
 
 import java.util.regex.Pattern;
 
-/// Finds the root cause of a failure. The exceptions around it only name layers of a library.
+/// Finds the root cause of a failure. The exceptions that wrap the root cause only name the layers of a library.
 public final class Causes {
-    /// How Netty begins a message of the system, such as `finishConnect(..) failed with error(-111): `.
+    /// Matches the prefix that Netty adds to an operating system error, such as `finishConnect(..) failed with
+    /// error(-111): `.
     private static final Pattern CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
     private Causes() {}
@@ -17,7 +18,7 @@ public final class Causes {
         return cause;
     }
 
-    /// The message of the root cause, in the words of the system alone.
+    /// Returns the message of the root cause, without the prefix that Netty adds.
     public static String text(Throwable failure) {
         Throwable root = root(failure);
         String message = root.getMessage();

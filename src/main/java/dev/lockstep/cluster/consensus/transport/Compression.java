@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.slf4j.LoggerFactory;
 
-/// Compresses messages for far peers with Zstandard. A compressed message is one byte that says whether the rest is
-/// a frame of Zstandard or the message itself. The native library is loaded when the first far peer appears.
-/// Thread-safe.
+/// Compresses messages for high-latency peers with Zstandard. The first byte of a compressed message says whether
+/// the rest is a Zstandard frame or the uncompressed message. The native library is loaded when the first
+/// high-latency peer appears. Thread-safe.
 public final class Compression {
     private static final byte AS_IT_IS = 0;
     private static final byte ZSTD = 1;
@@ -34,8 +34,8 @@ public final class Compression {
                                         .lines()
                                         .findFirst()
                                         .orElse(""))
-                        .log("nothing is compressed; set -Djava.io.tmpdir in LOCKSTEP_JAVA_OPTS to a directory that"
-                                + " may hold programs");
+                        .log("the Zstandard library cannot be loaded, so network traffic is not compressed; set"
+                                + " -Djava.io.tmpdir in LOCKSTEP_JAVA_OPTS to a directory that is not mounted noexec");
                 return false;
             }
         }
@@ -55,22 +55,23 @@ public final class Compression {
         return whole;
     }
 
-    /// @throws IOException if the bytes are no compressed message, or it has more than `bytesMax`
+    /// @throws IOException if the bytes are not a compressed message, or if the decompressed size exceeds
+    ///     `bytesMax`
     public static byte[] expand(byte[] whole, int bytesMax) throws IOException {
         if (whole.length > 0 && whole[0] == AS_IT_IS) {
             return Arrays.copyOfRange(whole, 1, whole.length);
         }
         if (whole.length < 2 || whole[0] != ZSTD || !isAvailable()) {
-            throw new IOException("a message of an unknown kind");
+            throw new IOException("a message has an unsupported compression type");
         }
         long size = Zstd.getFrameContentSize(whole, 1, whole.length - 1);
         if (size < 0 || size > bytesMax) {
-            throw new IOException("a compressed message out of bounds");
+            throw new IOException("a compressed message has an invalid or excessive size");
         }
         byte[] message = new byte[(int) size];
         try {
             if (Zstd.decompressByteArray(message, 0, message.length, whole, 1, whole.length - 1) != size) {
-                throw new IOException("a compressed message is cut short");
+                throw new IOException("a compressed message is truncated");
             }
         } catch (ZstdException damaged) {
             throw new IOException("a compressed message is damaged", damaged);

@@ -14,10 +14,10 @@ import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/// An encoded message as a gather list: its pieces are written to the connection one after the other, so a message
-/// around a large one does not copy it.
+/// An encoded message in the form of a gather list. Its pieces are written to the connection one after the other,
+/// so a large message can be wrapped in another message without being copied.
 public record Frame(List<Bytes> pieces) {
-    /// Passes the bytes on unchanged.
+    /// The gRPC marshaller for frames, which passes the bytes through unchanged.
     static final MethodDescriptor.Marshaller<Frame> MARSHALLER = new Marshaller();
 
     public Frame {
@@ -28,7 +28,8 @@ public record Frame(List<Bytes> pieces) {
         return new Frame(List.of(bytes));
     }
 
-    /// The message `outer`, with this frame as the value of one more field.
+    /// Returns a frame that encodes the message `outer`, with this frame as the value of the additional field
+    /// `fieldNumber`.
     public Frame within(MessageLite outer, int fieldNumber) {
         Bytes head = Messages.encodeUpToValue(outer, fieldNumber, size());
         return new Frame(Stream.concat(Stream.of(head), pieces.stream()).toList());
@@ -42,7 +43,7 @@ public record Frame(List<Bytes> pieces) {
         return size;
     }
 
-    /// Copies the pieces unless there is only one.
+    /// Returns the pieces as one byte sequence. They are copied unless there is only one piece.
     Bytes joined() {
         if (pieces.size() == 1) {
             return pieces.getFirst();
@@ -71,7 +72,7 @@ public record Frame(List<Bytes> pieces) {
         }
     }
 
-    /// gRPC takes all bytes at once, by [#drainTo].
+    /// The stream from which gRPC reads a frame. gRPC takes all bytes in one call of [#drainTo].
     private static final class Outgoing extends InputStream implements Drainable, KnownLength {
         private final List<ByteBuffer> pieces;
 

@@ -43,17 +43,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks the sender and the receiver of every message on the peer port, because Ratis checks neither. Without
-/// this check, an address that leads to the wrong node would let one node count as two, and two of five nodes
-/// could commit. Thread-safe.
+/// this check, an address that points to the wrong node would let one node count twice, so that two of five nodes
+/// could commit an entry. Thread-safe.
 public final class Gate implements ServerInterceptor {
     private static final Metadata.Key<String> MEANT_FOR =
             Metadata.Key.of("lockstep-store", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<Caller> CALLER = Context.key("caller");
     private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int WARNINGS_MAX = 256;
-    /// Longer than the pause between two calls of a member, also after a refusal.
+    /// How long an incompatible caller is remembered. This is longer than the pause between two calls of a
+    /// member, even after a refusal.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
-    /// Delays the warning, because a new member may call before this node has learned that it is a member.
+    /// Delays the warning about an unknown key, because a new member may call before this node has learned of its
+    /// membership.
     private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     private static final Logger log = LoggerFactory.getLogger(Gate.class);
 
@@ -61,11 +63,11 @@ public final class Gate implements ServerInterceptor {
     private final PeerBuild build;
     private final boolean hasKeys;
     private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
-    /// Keyed by node name.
+    /// The callers with an incompatible version, by node name.
     private final Map<String, Misfit> misfits = new ConcurrentHashMap<>();
     private volatile @Nullable Predicate<StoreId> members;
 
-    /// A caller whose build is incompatible with this one.
+    /// A caller whose version is incompatible with this node's version.
     private record Misfit(String why, long atNanos) {
         private boolean isCurrent() {
             return System.nanoTime() - atNanos < MISFIT_NANOS;
@@ -83,7 +85,7 @@ public final class Gate implements ServerInterceptor {
         members = allowed;
     }
 
-    /// Why the builds of calling members are incompatible with this one, a sentence for each.
+    /// Returns one sentence for each calling member whose version is incompatible with this node's version.
     List<String> misfits() {
         return misfits.values().stream()
                 .filter(Misfit::isCurrent)
@@ -92,7 +94,8 @@ public final class Gate implements ServerInterceptor {
                 .toList();
     }
 
-    /// @return why the caller's build is incompatible with this one; empty if it is compatible
+    /// @return the reason why the caller's version is incompatible with this node's version, or empty if it is
+    ///     compatible
     private Optional<String> misfit(Metadata headers) {
         PeerBuild other = PeerBuild.of(headers);
         if (other == null) {
@@ -105,7 +108,7 @@ public final class Gate implements ServerInterceptor {
         return why;
     }
 
-    /// Adds the intended receiver and the build of this node to every call.
+    /// Returns an interceptor that adds the intended receiver and this node's version to every outgoing call.
     ClientInterceptor meantFor(Target peer) {
         Metadata headers = new Metadata();
         build.write(headers);
@@ -115,12 +118,12 @@ public final class Gate implements ServerInterceptor {
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    /// The node whose call the current thread answers.
+    /// Returns the node whose call the current thread is answering.
     static Caller caller() {
         return CALLER.get();
     }
 
-    /// @throws Refused if the caller is no member and the method is for members only
+    /// @throws Refused if the method is reserved for members and the caller is not a member
     void requireAllowed(Caller caller, String method) throws IOException {
         if (!hasKeys || method.startsWith(PeerPort.OPEN)) {
             return;
@@ -150,7 +153,7 @@ public final class Gate implements ServerInterceptor {
         String meantFor = headers.get(MEANT_FOR);
         if (meantFor != null && !meantFor.equals(self.store().value())) {
             return refuse(
-                    call, caller, "the address leads to " + self.node() + ", but the call is for store " + meantFor);
+                    call, caller, "this address belongs to " + self.node() + ", but the call is for store " + meantFor);
         }
         Optional<String> misfit = misfit(headers);
         if (misfit.isPresent()) {
@@ -160,7 +163,7 @@ public final class Gate implements ServerInterceptor {
             return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
         }
         if (!service.equals(RaftServerProtocolServiceGrpc.SERVICE_NAME)) {
-            return refuse(call, caller, "this node takes no calls for " + service);
+            return refuse(call, caller, "this node does not accept calls for " + service);
         }
         return new RaftMessages<>(next.startCall(call, headers), call, caller);
     }
@@ -205,7 +208,7 @@ public final class Gate implements ServerInterceptor {
 
     /// Logs a warning, at most once a minute for the same peer and reason.
     ///
-    /// @return the reason, for the refused peer
+    /// @return the reason, to be sent to the refused peer
     String refused(String who, String why) {
         if (claimWarning(who, why)) {
             warn(who, why);
@@ -226,15 +229,15 @@ public final class Gate implements ServerInterceptor {
     private static String stranger(Caller caller) {
         return caller.store()
                 .map(store -> "the key " + store + " " + PeerCalls.NO_MEMBER)
-                .orElse("no key was shown");
+                .orElse("the caller did not present a key");
     }
 
-    /// @return why a message for the log is refused; null if it is accepted
+    /// @return the reason why a Raft message is refused, or null if it is accepted
     private @Nullable String whyNot(Caller caller, RaftRpcRequestProto request) {
         String sender = request.getRequestorId().toStringUtf8();
         String receiver = request.getReplyId().toStringUtf8();
         if (!receiver.equals(RaftMembers.peerId(self).toString())) {
-            return "the address leads to " + self.node() + ", but the message is for " + receiver;
+            return "this address belongs to " + self.node() + ", but the message is for " + receiver;
         }
         Misfit misfit = misfits.get(sender.split("@", 2)[0]);
         if (misfit != null && misfit.isCurrent()) {
@@ -248,10 +251,10 @@ public final class Gate implements ServerInterceptor {
         }
         boolean isHonest =
                 caller.store().filter(store -> sender.endsWith("@" + store)).isPresent();
-        return isHonest ? null : "it calls itself " + sender + ", which has another key";
+        return isHonest ? null : "the caller claims to be " + sender + ", but that node has a different key";
     }
 
-    /// Checks each message, because a stream of messages may outlive a change of the members.
+    /// Checks each Raft message individually, because a stream of messages may outlive a membership change.
     private final class RaftMessages<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;

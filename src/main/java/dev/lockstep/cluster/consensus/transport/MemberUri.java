@@ -24,14 +24,16 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.apache.ratis.thirdparty.io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 
-/// The target to which gRPC connects: `lockstep:///STORE/HOST:PORT` for a member with a key, `HOST:PORT` for one
-/// without. Ratis always uses the first address that it learned of a member. So a member with a key is identified
-/// by its store, and the [AddressBook] supplies the current address.
+/// Builds and resolves the target to which gRPC connects: `lockstep:///STORE/HOST:PORT` for a member with a key,
+/// and `HOST:PORT` for a member without a key. Ratis always uses the first address that it learned for a member.
+/// A member with a key is therefore identified by its store id, and the [AddressBook] supplies its current
+/// address.
 public final class MemberUri {
     private static final String SCHEME = "lockstep";
     private static final String START = SCHEME + ":///";
 
-    /// gRPC has one resolver for all nodes of a process. No store is in two clusters.
+    /// The addresses for all nodes in this process, because gRPC has only one resolver per process. Entries
+    /// cannot collide, because no store is in two clusters.
     private static final AddressBook ALL = new AddressBook();
 
     private MemberUri() {}
@@ -51,7 +53,7 @@ public final class MemberUri {
         return Address.parse(address.replace("%5B", "[").replace("%5D", "]"));
     }
 
-    /// From now on, all connections of this process also take the addresses of members from this book.
+    /// Makes all connections of this process also look up the addresses of members in `book`.
     static void resolveBy(AddressBook book) {
         Runnable copy = () -> book.lines().forEach(ALL::put);
         book.listen(copy);
@@ -100,9 +102,9 @@ public final class MemberUri {
         }
     }
 
-    /// Resolves host names on a thread that may block, because gRPC calls a resolver on threads that all
-    /// connections share. While the name server is slow or silent, the last known address is used, also for new
-    /// connections: after a network failure there may be no other.
+    /// Resolves host names on a separate thread that may block, because gRPC calls a resolver on threads that all
+    /// connections share. While the DNS server is slow or unreachable, the last known address is used, even for
+    /// new connections. After a network failure, that may be the only address available.
     static final class Resolver extends NameResolver {
         private final AddressBook book;
         private final StoreId store;
@@ -114,10 +116,10 @@ public final class MemberUri {
         private final SynchronizationContext context;
         private final Runnable changed = this::refresh;
         private @Nullable Listener2 listener;
-        private @Nullable Address underWay;
+        private @Nullable Address resolving;
 
-        /// @param found  results of name servers, shared by all connections of the process
-        /// @param lookUp may block for as long as a name server takes
+        /// @param found the cached DNS results, which all connections of the process share
+        /// @param lookUp resolves a host name, and may block until the DNS server answers
         Resolver(
                 AddressBook book,
                 StoreId store,
@@ -134,7 +136,7 @@ public final class MemberUri {
             this.context = arguments.getSynchronizationContext();
         }
 
-        /// The store id, which must match the key of the other side.
+        /// Returns the store id, which must match the key of the other side.
         @Override
         public String getServiceAuthority() {
             return store.value();
@@ -163,16 +165,16 @@ public final class MemberUri {
 
         private void find() {
             Address address = address();
-            if (listener != null && !address.equals(underWay)) {
-                underWay = address;
+            if (listener != null && !address.equals(resolving)) {
+                resolving = address;
                 lookUps.execute(() -> {
                     InetSocketAddress socket = lookUp.apply(address);
                     if (!socket.isUnresolved()) {
                         found.put(address, socket);
                     }
                     context.execute(() -> {
-                        if (address.equals(underWay)) {
-                            underWay = null;
+                        if (address.equals(resolving)) {
+                            resolving = null;
                             publish(address);
                         }
                     });

@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/// The build of a node. Each call contains it in a header, as `PROTOCOL OLDEST NODE VERSION`. The first release
-/// sends no such header; its protocol is 1.
+/// The software version of a node. Each call carries it in a header, as `PROTOCOL OLDEST NODE VERSION`. The first
+/// release sends no such header, and its protocol is 1.
 ///
-/// @param protocol version of the formats of messages and log entries; higher in newer builds
-/// @param oldest   protocol of the oldest compatible build
-/// @param version  shown to people
+/// @param protocol the version of the message and log entry formats, which is higher in newer releases
+/// @param oldest the protocol of the oldest compatible release
+/// @param version the version text that is shown to users
 public record PeerBuild(int protocol, int oldest, String node, String version) {
     private static final int PROTOCOL = 1;
     private static final int OLDEST = 1;
@@ -19,7 +19,7 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("lockstep-build", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// The build of this program.
+    /// Returns the version of the running program.
     public static PeerBuild own(NodeId node) {
         return new PeerBuild(PROTOCOL, OLDEST, node.value(), Build.VERSION);
     }
@@ -40,8 +40,8 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
         }
     }
 
-    /// @return a sentence that says which node to upgrade, the same on both sides; empty if the builds are
-    ///     compatible
+    /// @return a sentence that says which node to upgrade, or empty if the versions are compatible. Both nodes
+    ///     produce the same sentence
     Optional<String> misfit(PeerBuild other) {
         if (other.protocol < oldest) {
             return Optional.of(other.tooOldMessage(this));

@@ -23,45 +23,48 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of this node to one peer, over one connection after the other. A peer may be reachable again at any
-/// moment, but gRPC waits up to two minutes before it connects again, and keeps a dead connection for longer. So after
-/// a silence, new calls use a new connection. Calls under way may still complete on the old one. Thread-safe.
+/// Carries the calls from this node to one peer, and replaces the connection when it seems dead. A peer may
+/// become reachable again at any time, but gRPC waits up to two minutes before it reconnects, and keeps a dead
+/// connection even longer. After a timeout, new calls therefore use a new connection. Calls in flight may still
+/// complete on the old connection. Thread-safe.
 final class PeerChannel {
-    /// Ends a call of which no byte is answered although other calls are: its service hangs.
+    /// The time after which a call fails if it receives no bytes although other calls are answered. In that case
+    /// the service that handles the call hangs.
     private static final long HANGING_NANOS = Duration.ofMinutes(3).toNanos();
 
     private static final String SILENT = "no answer in time";
 
     private final ManagedChannel channel;
     private volatile Connection connection = new Connection();
-    private volatile @Nullable PeerLine line;
+    private volatile @Nullable PeerLine link;
 
     PeerChannel(ManagedChannel channel) {
         this.channel = channel;
     }
 
     private static final class Connection {
-        /// Of the requests without an answer.
+        /// The total size of the requests that have not been answered yet.
         private final AtomicLong sentBytes = new AtomicLong();
 
         private volatile long receivedNanos = System.nanoTime();
     }
 
-    /// When a call gives up.
+    /// The timeout of a call.
     ///
-    /// @param isOfSilence whether `time` is counted from the last byte on the connection, not from the call
+    /// @param isOfSilence whether `time` is an idle timeout that counts from the last byte received on the
+    ///     connection, instead of from the start of the call
     record Deadline(Duration time, boolean isOfSilence) {}
 
-    /// The peer has a build without this method.
+    /// Thrown when the peer runs a version that does not have the called method.
     static final class UnknownMethod extends IOException {
         private UnknownMethod(String reason) {
             super(reason);
         }
     }
 
-    /// From now on, deadlines allow for this line.
+    /// Sets the measured link to the peer, so that later timeouts allow for its latency and for slow transfers.
     void runsOver(PeerLine measured) {
-        line = measured;
+        link = measured;
     }
 
     /// @param isDirect whether the answer may be delivered on the network thread
@@ -76,7 +79,7 @@ final class PeerChannel {
         return exchange.answer;
     }
 
-    /// Lets the next call open a new connection, unless another call has already done so.
+    /// Makes the next call open a new connection, unless another call has already replaced the connection `used`.
     private synchronized void renew(Connection used) {
         if (used.equals(connection)) {
             channel.enterIdle();
@@ -88,7 +91,7 @@ final class PeerChannel {
         channel.shutdownNow();
     }
 
-    /// One call.
+    /// The state of one call, from the request to the answer or the timeout.
     private final class Exchange extends ClientStreamTracer.Factory implements StreamObserver<Frame> {
         private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
         private final Connection used = connection;
@@ -134,7 +137,7 @@ final class PeerChannel {
         }
 
         private Duration allowance(long bytes) {
-            PeerLine known = line;
+            PeerLine known = link;
             return known == null ? Duration.ZERO : known.allowance(bytes);
         }
 
@@ -142,7 +145,7 @@ final class PeerChannel {
             long nowNanos = System.nanoTime();
             receivedNanos = nowNanos;
             used.receivedNanos = nowNanos;
-            PeerLine known = line;
+            PeerLine known = link;
             if (known != null) {
                 known.answered();
             }
@@ -151,7 +154,7 @@ final class PeerChannel {
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo stream, Metadata headers) {
             return new ClientStreamTracer() {
-                // Called for each piece of a message.
+                // gRPC calls this method for each received piece of a message.
                 @Override
                 public void inboundWireSize(long bytes) {
                     received();
@@ -167,7 +170,8 @@ final class PeerChannel {
         @Override
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
-            // An error that the peer reports has no cause here, even if the peer could not reach a third node.
+            // Only local connection errors have a cause. An error that the peer reports has none, even if the
+            // peer could not reach a third node.
             Throwable broken = status.getCause();
             if (broken != null) {
                 renew(used);

@@ -47,22 +47,23 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// The port on which a node answers its peers. Before the log runs, this class listens itself; then the server of
-/// the log takes over the port and answers the same calls too. Thread-safe.
+/// The port on which a node answers its peers. Until the log runs, this class listens on the port itself. The
+/// Ratis server then takes over the port, and also answers the calls of this class. Thread-safe.
 public final class PeerPort implements PeerCalls {
-    /// Begins the names of the calls that the log makes itself.
+    /// The prefix of the calls that the log implementation makes itself.
     public static final String LOG_CALLS = "raft.";
 
     private static final int FRAME_BYTES_MAX = MESSAGE_BYTES_MAX + 1024;
     static final String SERVICE = "lockstep.Peer";
-    /// Prefix of the calls that nodes may make before they are members.
+    /// The prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
     private static final MethodDescriptor<Frame, Frame> CALL = method("Call");
-    /// The same with request and answer as [Compression] makes them. Older builds lack it.
+    /// Like [#CALL], but the request and the answer are encoded with [Compression]. Older versions lack this
+    /// method.
     private static final MethodDescriptor<Frame, Frame> COMPRESSED_CALL = method("CompressedCall");
 
-    /// Keeps gRPC from printing a greeting to standard error. Held in a field, because a logger without
-    /// references may be collected and lose its level.
+    /// The gRPC logger, whose level is raised so that gRPC does not print a startup message to standard error. It
+    /// is held in a field, because an unreferenced logger may be garbage-collected and lose its level.
     private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     static {
@@ -76,27 +77,27 @@ public final class PeerPort implements PeerCalls {
     private final PeerStreams streams;
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-call-", 0).factory());
-    private final PeerLines lines;
+    private final PeerLines links;
     private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentSkipListMap<>(Comparator.reverseOrder());
     private @Nullable Server server;
 
-    /// @param listen the address to listen on; the port is not 0
-    /// @param key    proves the identity of this node; null in a cluster without keys, which runs on this machine
-    ///     alone
-    /// @param book   the addresses of members that have a key
-    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, PeerLines lines) {
-        this(self, listen, PeerBuild.own(self.node()), key, book, lines);
+    /// @param listen the address to listen on, whose port must not be 0
+    /// @param key the key that proves the identity of this node, or null in a cluster without keys, which runs on
+    ///     a single machine
+    /// @param book the addresses of the members that have a key
+    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, PeerLines links) {
+        this(self, listen, PeerBuild.own(self.node()), key, book, links);
     }
 
-    /// Listens on the address of `self`, and takes all peers for near.
+    /// Creates a port that listens on the address of `self` and treats all peers as low-latency.
     public PeerPort(Member self, @Nullable NodeKey key, AddressBook book) {
         this(self, self.address(), key, book, new PeerLines(System::nanoTime));
     }
 
-    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, PeerLines lines) {
+    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, PeerLines links) {
         this.address = listen;
-        this.lines = lines;
+        this.links = links;
         this.book = book;
         this.gate = new Gate(self, build, key != null);
         this.tls = key == null ? null : PeerTls.of(key, gate);
@@ -115,27 +116,27 @@ public final class PeerPort implements PeerCalls {
                 .build();
     }
 
-    /// The address on which this port listens.
+    /// Returns the address on which this port listens.
     public Address address() {
         return address;
     }
 
     public PeerLines lines() {
-        return lines;
+        return links;
     }
 
-    /// Sets the stores that may call. Before the first call of this, only calls that begin with [#OPEN] are
-    /// answered.
+    /// Sets the stores that may call this node. Until this method is called, only calls whose names begin with
+    /// [#OPEN] are answered.
     public void trust(Predicate<StoreId> members) {
         gate.trust(members);
     }
 
-    /// Why the builds of calling members are incompatible with this one, a sentence for each.
+    /// Returns one sentence for each calling member whose version is incompatible with this node's version.
     public List<String> misfits() {
         return gate.misfits();
     }
 
-    /// The member with its latest known address.
+    /// Returns the member for a Ratis peer, with its latest known address.
     public Member whereNow(RaftPeer peer) {
         Member member = RaftMembers.member(peer);
         return book.address(member.store())
@@ -147,19 +148,19 @@ public final class PeerPort implements PeerCalls {
         return tls;
     }
 
-    /// The streams on the same port.
+    /// Returns the raw byte streams that share this port.
     public PeerStreams streams() {
         return streams;
     }
 
-    /// Lets `service` answer the methods whose name begins with `prefix`. The longest prefix counts.
+    /// Registers `service` for the methods whose names begin with `prefix`. The longest matching prefix wins.
     public void serve(String prefix, Service service) {
         services.put(prefix, service);
     }
 
-    /// Listens until the server of the log takes over the port.
+    /// Listens on the port until the Ratis server takes it over.
     ///
-    /// @throws IOException if the port is taken; the message names it
+    /// @throws IOException if the port is in use; the message names the address
     public synchronized void listen() throws IOException {
         try {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(
@@ -174,7 +175,7 @@ public final class PeerPort implements PeerCalls {
         }
     }
 
-    /// Frees the port for the server of the log.
+    /// Stops listening, so that the Ratis server can take over the port.
     public synchronized void handOver() {
         Server listening = server;
         server = null;
@@ -188,7 +189,8 @@ public final class PeerPort implements PeerCalls {
         }
     }
 
-    /// Adds the calls and streams of this port to a server, and the gate in front of everything that it answers.
+    /// Adds the calls and streams of this port to a gRPC server, and puts the [Gate] in front of all services of
+    /// that server.
     public NettyServerBuilder serveOn(NettyServerBuilder builder) {
         return streams.shareOn(builder)
                 .callExecutor(new HandedOn())
@@ -208,7 +210,8 @@ public final class PeerPort implements PeerCalls {
         answering.execute(() -> {
             try {
                 if (isCompressed) {
-                    // Before any bytes of a stranger reach native code.
+                    // The caller is checked first, so that no bytes from a non-member reach the native
+                    // decompressor.
                     gate.requireAllowed(caller, "a compressed call");
                     if (!Compression.isAvailable()) {
                         observer.onError(Status.UNIMPLEMENTED.asRuntimeException());
@@ -243,7 +246,7 @@ public final class PeerPort implements PeerCalls {
                 return entry.getValue();
             }
         }
-        throw new IOException("not ready for " + method);
+        throw new IOException("the called node is not ready for " + method);
     }
 
     @Override
@@ -257,23 +260,23 @@ public final class PeerPort implements PeerCalls {
     }
 
     public CompletableFuture<Bytes> carry(Member peer, String method, Frame request, Duration silenceMax) {
-        CompletableFuture<Bytes> answer = overLine(peer, method, request, silenceMax);
+        CompletableFuture<Bytes> answer = overLink(peer, method, request, silenceMax);
         var _ = answer.whenComplete((_, failure) -> {
             if (failure instanceof Silent && !method.equals(GREETING)) {
-                lines.callWasLost();
+                links.callWasLost();
             }
         });
         return answer;
     }
 
-    private CompletableFuture<Bytes> overLine(Member peer, String method, Frame request, Duration silenceMax) {
+    private CompletableFuture<Bytes> overLink(Member peer, String method, Frame request, Duration silenceMax) {
         Target target = Target.of(peer);
-        PeerLine line = lines.to(peer.node());
+        PeerLine link = links.to(peer.node());
         PeerChannel channel = channel(target);
-        channel.runsOver(line);
+        channel.runsOver(link);
         PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);
-        // A greeting finds out whether the peer has been upgraded.
-        if (!line.isFar() || !(line.takesCompressed() || method.equals(GREETING)) || !Compression.isAvailable()) {
+        // A greeting is always tried with compression, to detect whether the peer has been upgraded.
+        if (!link.isFar() || !(link.takesCompressed() || method.equals(GREETING)) || !Compression.isAvailable()) {
             return plainCall(target, method, request, deadline);
         }
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
@@ -285,12 +288,12 @@ public final class PeerPort implements PeerCalls {
                         false)
                 .whenComplete((compressed, failure) -> {
                     if (failure instanceof PeerChannel.UnknownMethod) {
-                        line.setTakesCompressed(false);
+                        link.setTakesCompressed(false);
                         relay(plainCall(target, method, request, deadline), answer);
                     } else if (failure != null) {
                         answer.completeExceptionally(failure);
                     } else {
-                        line.setTakesCompressed(true);
+                        link.setTakesCompressed(true);
                         expand(compressed, answer);
                     }
                 });
@@ -315,12 +318,13 @@ public final class PeerPort implements PeerCalls {
 
     private CompletableFuture<Bytes> plainCall(
             Target peer, String method, Frame request, PeerChannel.Deadline deadline) {
-        // The log's answers are short, and their receivers only pass them on, so they need no other thread.
+        // The answers to log calls are short and are only passed on, so they are handled on the network thread.
         boolean isDirect = method.startsWith(LOG_CALLS);
         return channel(peer).call(peer.address(), CALL, frame(method, request), deadline, isDirect);
     }
 
-    /// Unlike `thenApply`, passes a failure on without wrapping it.
+    /// Completes `to` with the result of `from`. Unlike `thenApply`, this passes a failure on without wrapping
+    /// it.
     private static void relay(CompletableFuture<Bytes> from, CompletableFuture<Bytes> to) {
         var _ = from.whenComplete((value, failure) -> {
             boolean _ = failure == null ? to.complete(value) : to.completeExceptionally(failure);
@@ -354,8 +358,8 @@ public final class PeerPort implements PeerCalls {
         streams.close();
     }
 
-    /// Starts the calls of this port on the network thread, because they continue on threads of their own. The
-    /// calls of Ratis may block, so they keep their executor.
+    /// Starts the calls of this port on the network thread, because they continue on their own threads. The calls
+    /// of Ratis may block, so they keep their usual executor.
     private static final class HandedOn implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {

@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Separate connections between members, on the port of the calls. Raw bytes take half the processor time that
-/// they take in calls. A connection begins with [SharedPort#MARK], which the other side repeats. Then TLS begins,
-/// with the same keys as for calls, unless the cluster has no keys. Thread-safe.
+/// Opens and accepts separate connections for raw bytes between members, on the same port as the gRPC calls.
+/// Sending bytes this way takes half the CPU time of sending them in calls. A connection begins with
+/// [SharedPort#MARK], which the other side echoes. A TLS handshake follows, with the same keys as for calls,
+/// unless the cluster has no keys. Thread-safe.
 public final class PeerStreams implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
-    /// Further connections are closed at once; the peers that opened them use calls instead.
+    /// The maximum number of incoming streams. Further connections are closed immediately, and those peers fall
+    /// back to gRPC calls.
     private static final int ACCEPTED_MAX = 64;
     private static final Logger log = LoggerFactory.getLogger(PeerStreams.class);
 
@@ -41,7 +43,7 @@ public final class PeerStreams implements AutoCloseable {
     private final @Nullable StreamEngines tls;
     private final NioEventLoopGroup accepting = group("peer-accept", 1);
     private final NioEventLoopGroup calls = group("peer-call", 0);
-    private final Semaphore places = new Semaphore(ACCEPTED_MAX);
+    private final Semaphore permits = new Semaphore(ACCEPTED_MAX);
     private final Set<Stream> accepted = ConcurrentHashMap.newKeySet();
     private volatile Service service = Stream::close;
 
@@ -52,7 +54,7 @@ public final class PeerStreams implements AutoCloseable {
         void serve(Stream stream) throws IOException;
     }
 
-    /// @param tls null in a cluster without keys
+    /// @param tls creates the TLS engines, or is null in a cluster without keys
     PeerStreams(Gate gate, AddressBook book, @Nullable StreamEngines tls) {
         this.gate = gate;
         this.book = book;
@@ -70,39 +72,41 @@ public final class PeerStreams implements AutoCloseable {
                 .workerEventLoopGroup(calls);
     }
 
-    /// Sets the service for incoming streams. Before the first call of this, they are closed at once.
+    /// Sets the service for incoming streams. Until this method is called, incoming streams are closed
+    /// immediately.
     public void serve(Service theService) {
         service = theService;
     }
 
     private void accept(SocketChannel socket) {
-        PlainStream line = new PlainStream(socket, SILENCE_MAX);
-        if (!places.tryAcquire()) {
-            line.close();
+        PlainStream plain = new PlainStream(socket, SILENCE_MAX);
+        if (!permits.tryAcquire()) {
+            plain.close();
             return;
         }
-        // Not a virtual thread: copying from a file to a socket would keep other virtual threads from running.
+        // This is a platform thread, because copying from a file to a socket on a virtual thread would block
+        // other virtual threads.
         Thread.ofPlatform().daemon().name("peer-stream").start(() -> {
-            accepted.add(line);
-            try (line) {
+            accepted.add(plain);
+            try (plain) {
                 socket.configureBlocking(true);
-                line.write(ByteBuffer.wrap(new byte[] {SharedPort.MARK}));
-                try (Stream stream = tls == null ? line : secured(line, tls, socket.getRemoteAddress())) {
+                plain.write(ByteBuffer.wrap(new byte[] {SharedPort.MARK}));
+                try (Stream stream = tls == null ? plain : secured(plain, tls, socket.getRemoteAddress())) {
                     service.serve(stream);
                 }
             } catch (IOException broken) {
                 log.atDebug().addKeyValue("cause", broken.toString()).log("a stream ended");
             } finally {
-                accepted.remove(line);
-                places.release();
+                accepted.remove(plain);
+                permits.release();
             }
         });
     }
 
-    private Stream secured(PlainStream line, StreamEngines engines, SocketAddress from) throws IOException {
+    private Stream secured(PlainStream plain, StreamEngines engines, SocketAddress from) throws IOException {
         String host =
                 from instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
-        return new SecureStream(line, engines.called(), session -> {
+        return new SecureStream(plain, engines.called(), session -> {
             Caller caller = new Caller(Gate.store(session), host);
             try {
                 gate.requireAllowed(caller, "a stream");
@@ -112,13 +116,13 @@ public final class PeerStreams implements AutoCloseable {
         });
     }
 
-    /// Opens a stream to a member. Blocks.
+    /// Opens a stream to a member. This method blocks.
     ///
-    /// @throws IOException if that fails; calls may still reach the member
+    /// @throws IOException if the stream cannot be opened, in which case gRPC calls may still reach the member
     public Stream open(Target peer) throws IOException {
         Address address = peer.store().flatMap(book::address).orElse(peer.address());
         SocketChannel socket = SocketChannel.open();
-        PlainStream line = new PlainStream(socket, SILENCE_MAX);
+        PlainStream plain = new PlainStream(socket, SILENCE_MAX);
         boolean isOpen = false;
         try {
             socket.socket()
@@ -126,27 +130,28 @@ public final class PeerStreams implements AutoCloseable {
                             new InetSocketAddress(address.host(), address.port()),
                             Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
             greet(new PlainStream(socket, CONNECT_TIMEOUT));
-            Stream stream = tls == null ? line : new SecureStream(line, engine(tls, peer), _ -> {});
+            Stream stream = tls == null ? plain : new SecureStream(plain, engine(tls, peer), _ -> {});
             isOpen = true;
             return stream;
         } finally {
             if (!isOpen) {
-                line.close();
+                plain.close();
             }
         }
     }
 
-    private static void greet(PlainStream line) throws IOException {
+    private static void greet(PlainStream plain) throws IOException {
         ByteBuffer mark = ByteBuffer.wrap(new byte[] {SharedPort.MARK});
-        line.write(mark);
-        line.read(mark.clear());
+        plain.write(mark);
+        plain.read(mark.clear());
         if (mark.get(0) != SharedPort.MARK) {
-            throw new IOException("the other side takes no streams");
+            throw new IOException("the peer does not accept streams");
         }
     }
 
     private static SecureStream.Tls engine(StreamEngines engines, Target peer) throws IOException {
-        StoreId store = peer.store().orElseThrow(() -> new IOException("a stream leads to a known member only"));
+        StoreId store = peer.store().orElseThrow(() -> new IOException(
+                "a stream can be opened only to a member with a known key"));
         return engines.calling(store.value(), peer.address().port());
     }
 

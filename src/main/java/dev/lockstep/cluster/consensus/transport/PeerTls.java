@@ -18,17 +18,19 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
-/// Mutual TLS 1.3 between nodes, without a certificate authority: each side proves that it has its key. The
-/// calling side accepts only the key of the store that it calls; the TLS engine has the store id as the name of
-/// its peer, or [Target#ANYBODY]. The called side accepts any key, and [Gate] checks at every message whether the key
-/// belongs to a member, because a connection may outlive the membership of the node that opened it.
+/// Mutual TLS 1.3 between nodes, without a certificate authority: each side proves that it has its private key.
+///
+/// The calling side accepts only the key of the store that it wants to call. That store id, or [Target#ANYBODY],
+/// is passed to the TLS engine as the peer's host name. The called side accepts any key. [Gate] then checks for
+/// every message whether the key belongs to a member, because a connection may outlive the membership of the node
+/// that opened it.
 public final class PeerTls {
     private static final String ALIAS = "node";
     static final String PROTOCOL = "TLSv1.3";
 
     private PeerTls() {}
 
-    /// @param gate logs a warning if a node answers in place of another
+    /// @param gate logs a warning if the wrong node answers at an address
     public static GrpcTlsConfig of(NodeKey key, Gate gate) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(new OneKey(key))
@@ -39,14 +41,14 @@ public final class PeerTls {
                 .build();
     }
 
-    /// The same configuration for the TLS classes of the JDK.
+    /// Returns the equivalent TLS configuration for the TLS classes of the JDK.
     static SSLContext context(NodeKey key, Gate gate) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOL);
             context.init(new KeyManager[] {new OneKey(key)}, new TrustManager[] {new NamedKey(gate)}, null);
             return context;
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java runtime has " + PROTOCOL, missing);
+            throw new IllegalStateException("this Java runtime does not support " + PROTOCOL, missing);
         }
     }
 
@@ -107,8 +109,8 @@ public final class PeerTls {
         }
     }
 
-    /// Compares the key of the called node with the expected store. The TLS handshake itself has proven that the
-    /// other side has the private key.
+    /// Checks that the key of the called node matches the expected store id. The TLS handshake has already proved
+    /// that the other side has the private key.
     private static final class NamedKey extends X509ExtendedTrustManager {
         private final Gate gate;
 
@@ -124,7 +126,7 @@ public final class PeerTls {
             if (!isAnybodyAsked && !found.value().equals(engine.getPeerHost())) {
                 throw new CertificateException(gate.refused(
                         "node with key " + found,
-                        "it answers at the address of the one with key " + engine.getPeerHost()));
+                        "the wrong node answers at the address of the node with key " + engine.getPeerHost()));
             }
         }
 
@@ -145,7 +147,7 @@ public final class PeerTls {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw new CertificateException("nobody is named whose key could be expected");
+            throw new CertificateException("the connection does not specify which key to expect");
         }
 
         @Override

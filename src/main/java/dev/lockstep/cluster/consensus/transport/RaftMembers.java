@@ -15,17 +15,18 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
-/// Converts members to Ratis peers and back. The peer id contains node and store, so a replaced disk is another
-/// peer.
+/// Converts members to Ratis peers and back. The peer id contains both the node name and the store id, so a node
+/// with a replaced disk is a different peer.
 public final class RaftMembers {
     private static final char BETWEEN = '@';
-    /// Marks the witness in the list that Ratis stores. Servers have a higher one, so Ratis hands leadership to them.
-    /// Not 0, which older builds give to every member.
+    /// The Ratis priority that marks the witness in the stored member list. Servers have a higher priority, so
+    /// Ratis transfers the leadership to them. The value is not 0, because older versions give 0 to every member.
     private static final int WITNESS_PRIORITY = 1;
 
-    /// Marks a reader in the same list, as its address for administration, which no node uses.
+    /// The value that marks a reader in the Ratis member list. It is stored as the peer's admin address, which no
+    /// node uses.
     private static final String READER_MARK = "reader";
-    /// Marks a reader that writes, as its address for Ratis's data streams, which no node uses either.
+    /// The value that marks a writing reader. It is stored as the peer's data stream address, which no node uses.
     private static final String WRITER_MARK = "writes";
 
     private RaftMembers() {}
@@ -40,7 +41,8 @@ public final class RaftMembers {
         return new NodeId(id.substring(0, id.indexOf(BETWEEN)));
     }
 
-    /// Whether the peer is a member, with or without a vote, once the change under way is complete.
+    /// Returns whether the peer is a voter or a learner, assuming that any membership change in progress
+    /// completes.
     public static boolean isIn(RaftPeerId peer, RaftConfiguration members) {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 .flatMap(role -> members.getCurrentPeers(role).stream())
@@ -54,7 +56,8 @@ public final class RaftMembers {
                 .build();
     }
 
-    /// A joining node as it starts, before it knows any members: without a vote.
+    /// Returns the Ratis peer with which a joining node starts before it knows any members. That peer has no
+    /// vote.
     public static RaftPeer learner(Member member) {
         return RaftPeer.newBuilder(peer(member))
                 .setStartupRole(RaftPeerRole.LISTENER)
@@ -74,7 +77,7 @@ public final class RaftMembers {
                         member.node().equals(newcomer.node()) && !member.store().equals(newcomer.store()));
     }
 
-    /// The members without a vote after the change.
+    /// Returns the members that have no vote after the change.
     public static List<RaftPeer> learners(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.LEARNER);
         if (change.standing().isReader()) {
@@ -94,7 +97,7 @@ public final class RaftMembers {
         return WRITER_MARK.equals(peer.getDataStreamAddress());
     }
 
-    /// The peers that have the given role after the change.
+    /// Returns the peers that have the given role after the change.
     private static List<RaftPeer> changed(Collection<RaftPeer> before, MemberChange change, Standing standing) {
         RaftPeer member = RaftMembers.peer(change.member());
         List<RaftPeer> after = new ArrayList<>(before);
@@ -105,7 +108,7 @@ public final class RaftMembers {
         return after;
     }
 
-    /// The voters after the change, with their priorities.
+    /// Returns the voters after the change, with their priorities.
     public static List<RaftPeer> voters(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.VOTER);
         if (change.standing() == Standing.WITNESS) {

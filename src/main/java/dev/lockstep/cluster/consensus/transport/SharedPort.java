@@ -11,16 +11,16 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOutboundBuffer;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 
-/// The server socket of gRPC, which hands over connections that begin with [#MARK]. TLS begins with the byte 22
-/// and HTTP/2 with a `P`. The caller sends only the mark and waits for an answer, so no bytes after the mark are
-/// read here.
+/// The server socket for gRPC, which passes connections that begin with [#MARK] to a separate handler. The mark
+/// is unambiguous, because TLS begins with the byte 22 and HTTP/2 begins with `P`. The caller sends only the mark
+/// and then waits for an answer, so this class never reads any bytes after the mark.
 final class SharedPort extends NioServerSocketChannel {
     static final byte MARK = 'L';
 
     private final Consumer<SocketChannel> marked;
 
-    /// @param marked receives the connections that began with the mark, in non-blocking mode; called on a gRPC
-    ///     thread
+    /// @param marked receives the connections that began with the mark, in non-blocking mode. It is called on a
+    ///     gRPC thread
     SharedPort(Consumer<SocketChannel> marked) {
         this.marked = marked;
     }
@@ -35,8 +35,8 @@ final class SharedPort extends NioServerSocketChannel {
         return 1;
     }
 
-    /// The port is free only once the selector has released the socket, and the next server listens on the port
-    /// at once. This socket is the only one of its selector.
+    /// Closes the socket and makes the selector release it. The port is free only after that, and the next server
+    /// listens on the port immediately. This socket is the only one that is registered with its selector.
     @Override
     protected void doClose() throws Exception {
         Selector selector = isRegistered() ? selectionKey().selector() : null;
@@ -46,7 +46,7 @@ final class SharedPort extends NioServerSocketChannel {
         }
     }
 
-    /// Used only by the thread of its event loop.
+    /// An accepted connection. Only the thread of its event loop uses it.
     private static final class Connection extends NioSocketChannel {
         private final Consumer<SocketChannel> marked;
         /// Whether the first bytes were not the mark, so that the connection belongs to gRPC.
@@ -73,8 +73,8 @@ final class SharedPort extends NioServerSocketChannel {
             return size;
         }
 
-        /// Holds back the settings that an HTTP/2 server sends at once, until the first bytes of the other side
-        /// have arrived.
+        /// Delays the SETTINGS frame, which an HTTP/2 server sends immediately, until the first bytes from the
+        /// other side have arrived.
         @Override
         protected void doWrite(ChannelOutboundBuffer pending) throws Exception {
             if (isKnown) {
@@ -82,14 +82,15 @@ final class SharedPort extends NioServerSocketChannel {
             }
         }
 
-        /// Ends the connection for gRPC and leaves the socket open.
+        /// Closes the connection from gRPC's point of view, but leaves the socket open.
         private void release() {
             isReleased = true;
             unsafe().close(voidPromise());
             hand();
         }
 
-        /// Waits until the selector has released the socket, which happens when it selects the next time.
+        /// Passes the socket to the handler once the selector has released it, which happens at the selector's
+        /// next select operation.
         private void hand() {
             SocketChannel socket = javaChannel();
             if (socket.isRegistered()) {

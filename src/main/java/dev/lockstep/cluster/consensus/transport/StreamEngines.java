@@ -21,11 +21,13 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Creates the TLS engines of streams. They are those of BoringSSL, which is part of Ratis: it is fast without being
-/// compiled first, and works on direct buffers in place. It is loaded for the first stream. Where that fails, for
-/// example because the temporary directory is mounted `noexec`, the engines of the JDK are used. Thread-safe.
+/// Creates the TLS engines for streams. It prefers the engines of BoringSSL, which is bundled with Ratis.
+/// BoringSSL is fast without JIT warm-up, and works on direct buffers without copying. It is loaded for the first
+/// stream. If loading fails, for example because the temporary directory is mounted `noexec`, the engines of the
+/// JDK are used. Thread-safe.
 final class StreamEngines implements AutoCloseable {
-    /// So many streams at a time have large buffers, of 0.5 MB each. Further streams have 80 KB.
+    /// The maximum number of simultaneous streams with large buffers, which take 0.5 MB per stream. Further
+    /// streams get 80 KB.
     static final int LARGE_STREAMS_MAX = 16;
 
     private static final int LARGE_BUFFER_RECORDS = 16;
@@ -49,7 +51,7 @@ final class StreamEngines implements AutoCloseable {
                 LoggerFactory.getLogger(StreamEngines.class)
                         .atInfo()
                         .log("BoringSSL cannot be loaded, so large files take more processor time; set"
-                                + " -Djava.io.tmpdir in LOCKSTEP_JAVA_OPTS to a directory that may hold programs");
+                                + " -Djava.io.tmpdir in LOCKSTEP_JAVA_OPTS to a directory that is not mounted noexec");
             }
             return OpenSsl.isAvailable();
         }
@@ -67,11 +69,11 @@ final class StreamEngines implements AutoCloseable {
         this.ofJdk = PeerTls.context(key, gate);
     }
 
-    /// For a stream that another node has opened.
+    /// Creates the server-side TLS engine for a stream that another node has opened.
     synchronized Tls called() throws IOException {
         if (isNative.getAsBoolean()) {
             SSLEngine engine = contexts().called().newEngine(UnpooledByteBufAllocator.DEFAULT);
-            // A resumed session would not ask whose key it is.
+            // Session tickets are disabled, because a resumed session would skip the check of the peer's key.
             SSL.setOptions(((ReferenceCountedOpenSslEngine) engine).sslPointer(), SSL.SSL_OP_NO_TICKET);
             return withBuffers(engine);
         }
@@ -81,7 +83,7 @@ final class StreamEngines implements AutoCloseable {
         return withBuffers(engine);
     }
 
-    /// @param store whose key the other side has to prove
+    /// @param store the id of the store whose key the other side has to present
     synchronized Tls calling(String store, int port) throws IOException {
         if (isNative.getAsBoolean()) {
             return withBuffers(contexts().calling().newEngine(UnpooledByteBufAllocator.DEFAULT, store, port));
@@ -106,7 +108,7 @@ final class StreamEngines implements AutoCloseable {
             throw new IOException("the node is stopping");
         }
         if (contexts == null) {
-            // The trust manager compares keys; there are no host names.
+            // Host name verification is disabled, because the trust manager compares keys instead.
             contexts = new Contexts(
                     build(SslContextBuilder.forClient()
                             .keyManager(PeerTls.keys(key))
@@ -125,7 +127,7 @@ final class StreamEngines implements AutoCloseable {
         return context;
     }
 
-    /// Engines that are in use keep their context until they are released.
+    /// Releases the TLS contexts. Engines that are still in use keep their context until they are released.
     @Override
     public synchronized void close() {
         isClosed = true;

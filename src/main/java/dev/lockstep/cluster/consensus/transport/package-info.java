@@ -1,5 +1,5 @@
-/// The one port for all calls between nodes, those of Raft and the others: gRPC, mutual TLS, the check of each
-/// sender, and raw streams. In: a member and a message. Out: its answer.
+/// The single port for all calls between nodes, both Raft messages and other calls. It provides gRPC, mutual TLS,
+/// the authorization of each sender, and raw byte streams. In: a member and a message. Out: the member's answer.
 ///
 /// May use `consensus`, `link`, `stream` and `wire`.
 @NullMarked

@@ -24,15 +24,17 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/// Lets a machine without a state find the cluster of the listed machines, or found it with them. One thread makes the
-/// attempts; any may answer.
+/// Lets a machine without a state find the cluster that the listed machines run, or found a new cluster with
+/// them. One thread makes the attempts. Any thread may answer calls.
 ///
-/// If a listed machine is a member, it makes an invitation. A cluster is founded only if all listed machines answer and
-/// none has ever been a member. The first three are the founders. The first writes a [FoundingRecord], and becomes a
-/// member once the other two have stored it; they follow when a member of that cluster answers them.
+/// If a listed machine is already a member, it issues an invitation. A new cluster is founded only if all listed
+/// machines respond and none of them has ever been a member. The first three machines are the founders. The first
+/// founder writes a [FoundingRecord], and becomes a member once the other two have stored the record. The other
+/// two become members when a member of that cluster answers them.
 ///
-/// No second cluster can form beside it: a member stores no record, and a machine that stores one ignores the answers
-/// that it had asked for until then. Others join only while two founders run, so one lost disk never leaves all blank.
+/// This prevents a split brain. A member refuses any further founding record, and a machine that stores a record
+/// discards the answers to all requests that it sent before. Other machines can join only while two founders are
+/// running, so the loss of one disk never leaves all machines without a state.
 public final class Bootstrap {
     private static final Duration INVITE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -42,18 +44,21 @@ public final class Bootstrap {
     private final Listed listed;
     private final SecretCalls calls;
 
-    /// Guarded by this object.
+    /// The number of founding records that this machine has accepted. Guarded by `this`.
     private long recordsTaken;
 
-    /// @param text      as it was given; founders must agree on it
-    /// @param addresses finds the addresses anew
-    /// @param isJoinOnly whether this machine takes part in no founding
+    /// The machines that `--with` lists.
+    ///
+    /// @param text the list as the user wrote it, which must be the same on all founders
+    /// @param addresses resolves the addresses again on each call
+    /// @param isJoinOnly whether this machine only joins an existing cluster and never founds one
     record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly) {
         Listed(String text, Supplier<List<Address>> addresses) {
             this(text, addresses, false);
         }
 
-        /// Differs from the text of every founder if this machine only joins, so that they do not count on it.
+        /// Returns the list as it is reported to other machines. If this machine only joins, the text differs
+        /// from the list of every founder, so that the founders do not rely on this machine.
         String introduced() {
             return isJoinOnly ? text + " --join-only" : text;
         }
@@ -66,13 +71,13 @@ public final class Bootstrap {
 
         record Invited(Address member, Invitation invitation) implements Progress {}
 
-        /// @param reason a line for people
+        /// @param reason a human-readable line that explains what the machine is waiting for
         record Waiting(String reason) implements Progress {}
     }
 
     private record Answer(Target from, Member member, Wire.Introduction told) {}
 
-    /// @param markedFor the cluster that the folder has belonged to, if its state is lost
+    /// @param markedFor the cluster that the folder's marker names, if the node has lost its state
     Bootstrap(Member self, LocalStore own, Optional<UUID> markedFor, Listed listed, SecretCalls calls) {
         this.self = self;
         this.own = own;
@@ -81,11 +86,11 @@ public final class Bootstrap {
         this.calls = calls;
     }
 
-    // --- asking ---
+    // --- querying the listed machines ---
 
-    /// Asks the listed machines once, and takes the steps that their answers allow.
+    /// Queries the listed machines once, and takes the steps that their answers allow.
     ///
-    /// @throws StartRefused if the folder belongs to another cluster than theirs
+    /// @throws StartRefused if the folder belongs to a different cluster than the listed machines
     public Progress attempt() throws IOException, StartRefused, InterruptedException {
         long recordsBefore = recordsTaken();
         Map<StoreId, Answer> answers = new LinkedHashMap<>();
@@ -128,7 +133,7 @@ public final class Bootstrap {
         return new Answer(peer, MemberCodec.decode(told.getSelf()), told);
     }
 
-    // --- a cluster exists ---
+    // --- joining an existing cluster ---
 
     private Progress enter(List<Answer> members, long recordsBefore)
             throws IOException, StartRefused, InterruptedException {
@@ -140,7 +145,8 @@ public final class Bootstrap {
             }
         }
         if (markedFor.isPresent() && !markedFor.get().equals(cluster)) {
-            throw new StartRefused("the folder has belonged to cluster " + markedFor.get() + ", but " + listed.text()
+            throw new StartRefused("the folder previously belonged to cluster " + markedFor.get() + ", but "
+                    + listed.text()
                     + " run cluster " + cluster + ": correct --folder or --with");
         }
         for (Answer member : members) {
@@ -172,24 +178,27 @@ public final class Bootstrap {
         for (Answer one : all) {
             String name = one.member().node().value();
             if (one.told().getWasMember()) {
-                return Optional.of("no member answers, and the folder of " + name + " has belonged to a cluster: bring"
-                        + " back a member; to found a new cluster instead, remove the marker of that folder, see"
-                        + " docs/up.md");
+                return Optional.of("no member answers, and the folder of " + name + " previously belonged to a"
+                        + " cluster: start a member of that cluster. To found a new cluster instead, remove the marker"
+                        + " of that folder; see docs/up.md");
             }
             if (!one.told().getListed().equals(listed.text())) {
                 return Optional.of("waiting: " + name + " was given --with "
-                        + one.told().getListed() + ", this machine " + listed.text() + "; give all the same");
+                        + one.told().getListed() + ", but this machine was given " + listed.text()
+                        + "; give every machine the same list");
             }
             if (all.stream()
                             .filter(other ->
                                     other.member().node().equals(one.member().node()))
                             .count()
                     > 1) {
-                return Optional.of("waiting: two machines are called " + name + "; give one another name with --id");
+                return Optional.of("waiting: two machines are called " + name
+                        + "; give one of them a different name with --id");
             }
         }
-        return Optional.of("waiting: no member answers, and " + listed.text() + " are fewer than the " + Seats.VOTERS
-                        + " machines that found a cluster; for a smaller one begin with `lockstep init`")
+        return Optional.of("waiting: no member answers, and --with " + listed.text() + " lists fewer than the "
+                + Seats.VOTERS
+                + " machines that are needed to found a cluster; use `lockstep init` for a smaller cluster")
                 .filter(_ -> all.size() < Seats.VOTERS);
     }
 
@@ -226,9 +235,9 @@ public final class Bootstrap {
         return recordsTaken;
     }
 
-    // --- answering ---
+    // --- answering other machines ---
 
-    /// See [SecretCalls.Answers].
+    /// Answers a call from a machine that has proved that it knows the secret. See [SecretCalls.Answers].
     synchronized Bytes answer(StoreId caller, String method, Bytes request) throws IOException {
         return switch (method) {
             case SecretCalls.MEET -> Messages.encode(introduction());
@@ -252,7 +261,7 @@ public final class Bootstrap {
                         .build());
     }
 
-    /// That of a member.
+    /// Returns the introduction of a machine that is already a member.
     static Wire.Introduction introduction(Member self, Identity identity) {
         return Wire.Introduction.newBuilder()
                 .setSelf(MemberCodec.encode(self))

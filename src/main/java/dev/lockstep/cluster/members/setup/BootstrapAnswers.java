@@ -13,17 +13,19 @@ import dev.lockstep.cluster.members.Members;
 import java.io.IOException;
 import java.util.Optional;
 
-/// A member's answers to the [Bootstrap] of other machines: whoever knows the secret gets an invitation. Thread-safe.
+/// A member's answers to the [Bootstrap] of other machines. Any machine that knows the shared secret receives an
+/// invitation. Thread-safe.
 ///
-/// @param self with its present address
+/// @param self this member, with its current address
 public record BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
     public static final String PREFIX = SecretCalls.PREFIX;
 
-    /// The service for [#PREFIX].
+    /// Returns the service that answers the calls whose names begin with [#PREFIX].
     public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
         return secret.map(known -> new SecretCalls(self.store(), known, calls).serving(this::answer))
                 .orElse((_, _, _) -> {
-                    throw new IOException(self.node() + " has no secret: run `lockstep up` there, too");
+                    throw new IOException(self.node()
+                            + " has no shared secret: run `lockstep up` on that machine, too");
                 });
     }
 

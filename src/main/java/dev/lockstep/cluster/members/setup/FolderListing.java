@@ -33,8 +33,8 @@ final class FolderListing {
         void take(RelativePath path, Wire.Content content) throws IOException, InterruptedException;
     }
 
-    /// Directories come before their entries. Skips files that vanish during the listing, FIFOs, sockets, devices
-    /// and the marker.
+    /// Passes every entry to `taker`, with each directory before its entries. Skips files that vanish during the
+    /// listing, FIFOs, sockets, devices and the marker.
     void forEach(Taker taker) throws IOException, InterruptedException {
         Deque<RelativePath> directories = new ArrayDeque<>();
         directories.add(RelativePath.ROOT);

@@ -30,13 +30,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Finds the cluster that this store belongs to, or founds one. After a kill at any point, the same command
-/// resumes. One thread.
+/// Finds the cluster that this store belongs to, or founds a new cluster. If the process is killed at any point,
+/// running the same command again resumes the procedure. Only one thread may use this class.
 ///
-/// Every listed node makes a random store id durable. The node with the lowest id writes a [FoundingRecord] of all
-/// of them and sends it to every listed node. Once all have stored the record, it is in force: its author becomes
-/// a member, and the others follow when they see that. A record that is not in force can be replaced, but members
-/// refuse a new one. So two records can never both have members: the second would need the consent of every store.
+/// Every listed node durably stores a random store id. The node with the lowest node id writes a [FoundingRecord]
+/// that lists all stores, and sends it to every listed node. The record takes effect once all nodes have stored
+/// it. Its author then becomes a member, and the other nodes follow when they see that the author is a member. A
+/// record that has not taken effect can be replaced, but a member refuses any new record. Two different records
+/// can therefore never both have members, because the second record would need the consent of every store.
 public final class Founding {
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(800);
     private static final long PAUSE_MILLIS = 100;
@@ -57,7 +58,7 @@ public final class Founding {
         this.tell = tell;
     }
 
-    /// Retries without a time limit.
+    /// Returns the identity of this node once it is a member. Retries indefinitely.
     ///
     /// @throws StartRefused if this state directory and folder must not be used to start the node
     public Identity identify() throws IOException, StartRefused, InterruptedException {
@@ -70,9 +71,10 @@ public final class Founding {
         }
     }
 
-    /// Asks every peer once and completes the steps that their answers allow.
+    /// Queries every peer once, and completes the steps that their answers allow.
     ///
-    /// @return empty if other nodes are missing; their names were printed
+    /// @return the identity of this node, or empty if it has to wait for other nodes, whose names have been
+    ///     printed
     public Optional<Identity> attempt() throws IOException, StartRefused, InterruptedException {
         Map<NodeId, PeerHello> peers = askAll();
         Optional<Identity> known = own.identity();
@@ -87,7 +89,7 @@ public final class Founding {
         return member.isPresent() ? Optional.of(own.become(member.get())) : Optional.empty();
     }
 
-    // --- asking ---
+    // --- querying the peers ---
 
     private Map<NodeId, PeerHello> askAll() throws InterruptedException {
         Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
@@ -105,13 +107,13 @@ public final class Founding {
                         PeerHello.decode(Futures.await(one.getValue(), CALL_TIMEOUT.multipliedBy(2))
                                 .toUtf8()));
             } catch (IOException unreachable) {
-                // It is missing among the answers and reported as such.
+                // An unreachable peer is left out of the answers, and is reported as missing later.
             }
         }
         return answers;
     }
 
-    // --- the cluster exists ---
+    // --- joining an existing cluster ---
 
     private void requireStillMember(Identity mine, Map<NodeId, PeerHello> peers) throws StartRefused {
         List<String> strangers = new ArrayList<>();
@@ -126,8 +128,8 @@ public final class Founding {
                 strangers.add(peer.getKey() + " at " + given.addresses().get(peer.getKey()));
             }
         }
-        String line = strangers + " run another cluster than the one that the state directory " + home.state()
-                + " belongs to, " + mine.cluster() + ": correct --peers or --state";
+        String line = strangers + " belong to another cluster, but the state directory " + home.state()
+                + " belongs to cluster " + mine.cluster() + ": correct --peers or --state";
         // A single misconfigured node must not prevent the others from starting.
         if (2 * strangers.size() > given.addresses().size() - 1) {
             throw new StartRefused(line);
@@ -138,8 +140,8 @@ public final class Founding {
     }
 
     private StartRefused replacedRefusal() {
-        return new StartRefused("the store of " + home.node() + " was replaced (lockstep members replace): to"
-                + " come back, start with an empty state directory instead of " + home.state());
+        return new StartRefused("the state of " + home.node() + " was replaced with `lockstep members replace`: to"
+                + " rejoin, start the node with an empty state directory instead of " + home.state());
     }
 
     /// @return empty if no running peer knows the members
@@ -162,7 +164,7 @@ public final class Founding {
             for (PeerHello peer : founded) {
                 refuseStranger(peer);
             }
-            tellOnce("waiting for the running cluster " + cluster + " to say whether this node is its member");
+            tellOnce("waiting for the running cluster " + cluster + " to confirm that this node is a member");
         }
         return Optional.empty();
     }
@@ -170,7 +172,8 @@ public final class Founding {
     private Optional<Identity> membership(UUID cluster, List<PeerHello> founded) throws StartRefused {
         for (PeerHello peer : founded) {
             Optional<Member> self = peer.member(own.id());
-            // A marker without a state directory means that the state was lost, whatever its store id was.
+            // If the folder has a marker but the state directory has no identity, the state was lost, whichever
+            // store id it had.
             if (self.isPresent() && own.marker().isEmpty()) {
                 requireNamed(self.get());
                 return Optional.of(new Identity(cluster, self.get(), peer.members(), 0));
@@ -193,12 +196,13 @@ public final class Founding {
 
     private void requireNamed(Member self) throws StartRefused {
         if (!self.node().equals(home.node())) {
-            throw new StartRefused("the state directory " + home.state() + " is that of " + self.node() + ", not of "
+            throw new StartRefused("the state directory " + home.state() + " belongs to " + self.node() + ", not to "
                     + home.node() + ": correct --id or --state");
         }
     }
 
-    /// A peer whose log is not running yet may have an old member list.
+    /// Refuses to start this node, which the peer does not know as a member. Does nothing if the peer's log is
+    /// not running yet, because the peer's member list may be outdated.
     private void refuseStranger(PeerHello peer) throws StartRefused {
         if (peer.membership() != PeerHello.Membership.RUNNING) {
             return;
@@ -207,21 +211,22 @@ public final class Founding {
             throw replacedRefusal();
         }
         if (peer.member(home.node()).isEmpty()) {
-            throw new StartRefused("the peers run a cluster without " + home.node() + ", its members are "
+            throw new StartRefused("the peers run a cluster without " + home.node()
+                    + "; the members of that cluster are "
                     + peer.members().stream()
                             .map(member -> member.node().value())
                             .toList()
                     + ": correct --id or --peers");
         }
-        throw lostState("its peers run a cluster that knows " + home.node() + " by the store it had");
+        throw lostState("its peers know " + home.node() + " as an existing member");
     }
 
     private StartRefused lostState(String why) {
         return new StartRefused(home.node() + " has no state in " + home.state() + ", but " + why
-                + "; if its disk was lost, run on a living node: lockstep members replace " + home.node());
+                + "; if its disk was lost, run on a healthy server: lockstep members replace " + home.node());
     }
 
-    /// The highest number counts: a peer that lags behind knows of fewer.
+    /// Returns the highest number of lost stores that any peer reports, because a lagging peer knows of fewer.
     private static int lostStores(List<PeerHello> peers) {
         return peers.stream().mapToInt(PeerHello::lostStores).max().orElse(0);
     }
@@ -229,11 +234,11 @@ public final class Founding {
     private Optional<Identity> waitForCluster(FolderMarker marker, Map<NodeId, PeerHello> peers) throws StartRefused {
         if (peers.size() == given.addresses().size() - 1) {
             throw lostState("its folder belongs to cluster " + marker.cluster() + ", which none of its peers runs;"
-                    + " to found a new cluster with the files that are there, remove the markers: "
+                    + " to found a new cluster from the existing files, remove the markers: "
                     + FolderMarker.removal(home.folder()));
         }
         tellOnce("waiting for " + missing(peers) + ": the folder " + home.folder() + " belongs to cluster "
-                + marker.cluster() + ", the state directory " + home.state() + " is empty");
+                + marker.cluster() + ", but the state directory " + home.state() + " is empty");
         return Optional.empty();
     }
 
@@ -242,13 +247,14 @@ public final class Founding {
     private Optional<Identity> found(Map<NodeId, PeerHello> peers) throws IOException, InterruptedException {
         for (Map.Entry<NodeId, PeerHello> peer : peers.entrySet()) {
             if (peer.getValue().membership() == PeerHello.Membership.MARKED) {
-                tellOnce("waiting for " + peer.getKey() + ": its folder belongs to a cluster already, see there");
+                tellOnce("waiting for " + peer.getKey()
+                        + ": its folder already belongs to a cluster; see the output of that node");
                 return Optional.empty();
             }
             if (!peer.getValue().peers().equals(given.toString())) {
                 tellOnce("waiting: " + peer.getKey() + " was given --peers "
-                        + peer.getValue().peers() + ", this node " + given
-                        + "; give every node the same");
+                        + peer.getValue().peers() + ", but this node was given " + given
+                        + "; give every node the same list");
                 return Optional.empty();
             }
         }
@@ -264,7 +270,7 @@ public final class Founding {
         return handOut(record(peers));
     }
 
-    /// The stored record, or a new one if the members have changed.
+    /// Returns the stored founding record, or creates a new record if the members have changed.
     private FoundingRecord record(Map<NodeId, PeerHello> peers) throws IOException {
         List<Member> members = new ArrayList<>();
         given.addresses().forEach((node, address) -> {
@@ -301,7 +307,7 @@ public final class Founding {
                     CALL_TIMEOUT.multipliedBy(2));
             return true;
         } catch (IOException refused) {
-            tellOnce("waiting for " + to.node() + " to take the founding record: " + refused.getMessage());
+            tellOnce("waiting for " + to.node() + " to accept the founding record: " + refused.getMessage());
             return false;
         }
     }

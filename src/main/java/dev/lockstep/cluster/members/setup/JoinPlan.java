@@ -2,17 +2,18 @@ package dev.lockstep.cluster.members.setup;
 
 import java.util.List;
 
-/// The effect of joining on a folder that has files. Joining never deletes any.
+/// Describes what joining a cluster will do to a folder that already contains files. Joining never deletes files.
 ///
-/// @param same      number of entries that are equal here and in the cluster
-/// @param onlyHere  number of entries that will be copied to the other nodes
-/// @param different number of files with two contents: the cluster's keeps the name, the local one becomes a
-///     conflict copy
-/// @param missing   number of entries that will be copied to this folder
-/// @param ignored   number of entries that are only here and that the cluster ignores; not in `onlyHere`
-/// @param mayIgnoreMore whether `onlyHere` may include ignored entries: the member could not apply the cluster's
-///     rules, or this folder has other ones
-/// @param examples  some of the different paths, to show to the user
+/// @param same the number of entries that are identical in this folder and in the cluster
+/// @param onlyHere the number of entries that will be copied to the other nodes
+/// @param different the number of files whose content differs. The cluster's version keeps the name, and the
+///     local version becomes a conflict copy
+/// @param missing the number of entries that will be copied to this folder
+/// @param ignored the number of entries that exist only in this folder and that the cluster ignores. They are not
+///     counted in `onlyHere`
+/// @param mayIgnoreMore whether `onlyHere` may include ignored entries, because the member could not apply the
+///     cluster's ignore rules or because this folder has different rules
+/// @param examples some of the paths that differ, to show to the user
 public record JoinPlan(
         long same,
         long onlyHere,

@@ -44,15 +44,19 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 
-/// Makes a node of this machine a member of a cluster, either a new one or the one that invited it:
+/// Makes a node on this machine a member of a cluster, either by founding a new cluster or by joining the cluster
+/// that invited it. Joining has four steps:
 ///
 /// 1. `Members.invite` commits the digest of a token, which admits one node within an hour.
-/// 2. [Invited#plan] compares the folder with the catalog, and changes nothing.
-/// 3. [JoinAnswers] checks token, name and format, calls the new node back, and commits the admission of its key.
-/// 4. The node is started as usual. `Promotion` makes it a learner, and a voter once it has caught up and placed all.
+/// 2. [Invited#plan] compares the folder with the catalog, without changing anything.
+/// 3. [JoinAnswers] checks the token, the node name and the log format, calls the new node back, and commits the
+///    admission of its key.
+/// 4. The node is started as usual. `Promotion` makes it a learner, and then a voter once it has caught up and
+///    written all files to its folder.
 ///
-/// Its own files are replicated; one that differs from the cluster's becomes a conflict copy, unless the [JoinTerms]
-/// give either side precedence. Durable on return. One thread, except for [#undo()].
+/// The files that are already in the folder are replicated. A file that differs from the cluster's version
+/// becomes a conflict copy, unless the [JoinTerms] give one side precedence. All changes are durable when a
+/// method returns. Only one thread may use this class, except for [#undo()].
 public final class Joining implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final int SHOWN_AT_ONCE = 500;
@@ -71,8 +75,8 @@ public final class Joining implements AutoCloseable {
 
     private boolean isClosed;
 
-    /// @param address at which the other members will reach this node
-    /// @param bound   of its socket
+    /// @param address the address at which the other members will reach this node
+    /// @param bound the address that this node's socket is bound to
     /// @throws StartRefused if the state directory or the folder already belongs to a cluster
     public Joining(NodeHome home, Address address, Address bound) throws IOException, StartRefused {
         DurableFiles files = new DurableFiles();
@@ -90,7 +94,7 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // If its state directory was removed, the folder can join again.
+            // A marker whose state directory was removed is ignored, so that the folder can join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -105,14 +109,14 @@ public final class Joining implements AutoCloseable {
         if (own.identity().isPresent()) {
             throw new StartRefused(home.node() + " belongs to cluster "
                     + own.identity().get().cluster()
-                    + " already: start it (systemctl start lockstep, or lockstep node); if it was removed there"
-                    + " and is to join anew, first: rm -r " + home.state());
+                    + " already: start it (systemctl start lockstep, or lockstep node). If it was removed from that"
+                    + " cluster and should join again, first run: rm -r " + home.state());
         }
         if (own.marker().isPresent()) {
             throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
                     + own.marker().get().cluster() + ", with the state directory "
                     + own.marker().get().state().orElseThrow()
-                    + ": name that by --state; or, if the folder is a copy, first: "
+                    + ": specify that directory with --state or, if the folder is a copy, first run: "
                     + FolderMarker.removal(home.folder()));
         }
     }
@@ -131,14 +135,14 @@ public final class Joining implements AutoCloseable {
         own.become(new Identity(cluster, self(), members, 0));
     }
 
-    /// Undoes [#found()] after this object was closed, for a node that could not start. Such a node has placed or
-    /// moved no file, so its state directory contains nothing of the user.
+    /// Reverts [#found()] for a node that could not start. Call this method after [#close()]. Such a node has not
+    /// written or moved any file, so its state directory contains no user data.
     public void takeBack() throws IOException {
         FolderMarker.remove(home.folder());
         made.remove();
     }
 
-    /// A [Bootstrap] on the port of this node, which is free again once this is closed.
+    /// A [Bootstrap] that listens on this node's port. Closing the search frees the port.
     public record Search(Bootstrap bootstrap, PeerCalls port) implements AutoCloseable {
         @Override
         public void close() {
@@ -146,9 +150,9 @@ public final class Joining implements AutoCloseable {
         }
     }
 
-    /// Begins to answer the listed machines, and to look for their cluster.
+    /// Starts answering the listed machines, and prepares the search for their cluster.
     ///
-    /// @param isJoinOnly whether to take part in no founding
+    /// @param isJoinOnly whether to only join an existing cluster and never found one
     public Search search(Seeds seeds, Secret secret, boolean isJoinOnly) throws IOException {
         PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
         SecretCalls calls = new SecretCalls(key.store(), secret, port);
@@ -165,7 +169,8 @@ public final class Joining implements AutoCloseable {
                 new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
         private final Target member;
         private final Bytes secret;
-        /// Until [#plan] shows otherwise: every member that answers a [Bootstrap] knows them.
+        /// Whether the inviting member supports witnesses and readers. It is assumed to do so until [#plan] shows
+        /// otherwise, because every member that answers a [Bootstrap] supports them.
         private boolean knowsDuties = true;
 
         private Invited(Address inviter, Invitation invitation) throws IOException {
@@ -263,14 +268,15 @@ public final class Joining implements AutoCloseable {
             }
         }
 
-        /// Becomes a member, which uses up the invitation. With a token from a person, call [#plan] first.
+        /// Makes this node a member, which uses up the invitation. If a person supplied the token, call [#plan]
+        /// first.
         ///
-        /// @param isGuessed whether nobody has named the address of this node
-        /// @return the address at which the member has reached this node
+        /// @param isGuessed whether this node's address was detected automatically instead of being configured
+        /// @return the address at which the inviting member reached this node
         public Address join(JoinTerms terms, boolean isGuessed) throws IOException, InterruptedException {
             if (terms.duty() != JoinTerms.Duty.SERVER && !knowsDuties) {
                 throw new IOException("the version of Lockstep at " + member.address()
-                        + " knows neither witnesses nor readers: upgrade that server first");
+                        + " does not support witnesses or readers: upgrade that server first");
             }
             terms.write(home);
             Wire.AdmitRequest request = Wire.AdmitRequest.newBuilder()
@@ -298,30 +304,31 @@ public final class Joining implements AutoCloseable {
         }
     }
 
-    /// Connects to the member that made the invitation and refuses any other.
+    /// Connects to the member that created the invitation. The connection is refused if any other node answers.
     ///
-    /// @throws InvalidConfiguration if that member could not call back
+    /// @throws InvalidConfiguration if that member would not be able to call this node back
     public Invited ask(Address member, Invitation invitation) throws IOException, InvalidConfiguration {
         OwnAddress.requireReachable(address, member);
         return new Invited(member, invitation);
     }
 
-    /// The id that this node will have in the member list.
+    /// Returns the store id that this node will have in the member list.
     public StoreId store() {
         return key.store();
     }
 
-    /// Removes everything that was created, for a process that ends before joining is complete.
+    /// Removes everything that this object created. It is called when the process exits before joining is
+    /// complete.
     public void undo() {
         try {
             close();
         } catch (IOException left) {
-            // The next attempt reuses the key.
+            // A failed cleanup is harmless, because the next attempt reuses the key.
         }
     }
 
-    /// Removes everything that was created if the node did not become a member. A founder keeps its key: the others may
-    /// count on it already.
+    /// Removes everything that this object created, unless the node became a member. A node that has stored a
+    /// founding record keeps its key, because the other founders may already rely on it.
     @Override
     public synchronized void close() throws IOException {
         if (isClosed) {

@@ -11,13 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Directories created while a node is set up. They are removed if the setup is refused.
+/// Tracks the directories that are created while a node is set up, so that they can be removed if the setup is
+/// refused.
 final class NewDirectories {
     private final NodeHome home;
-    /// Children first.
+    /// The directories that did not exist before the setup, with children before their parents.
     private final List<Path> missing = new ArrayList<>();
 
-    /// Call this before any directory is created.
+    /// Records which directories do not exist yet. Call this constructor before any directory is created.
     NewDirectories(NodeHome home) {
         this.home = home;
         for (Path directory : List.of(home.state(), home.folder())) {
@@ -31,7 +32,7 @@ final class NewDirectories {
         return Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Keeps directories that contain files of others.
+    /// Removes the new directories, except for those in which someone else has created files.
     void remove() throws IOException {
         if (missing.contains(home.state()) && Files.exists(home.state())) {
             try (Stream<Path> all = Files.walk(home.state())) {
@@ -44,7 +45,7 @@ final class NewDirectories {
             try {
                 Files.deleteIfExists(each);
             } catch (DirectoryNotEmptyException used) {
-                // Not empty: keep it and its parents.
+                // The directory is not empty, so it is kept together with its parents.
             }
         }
     }

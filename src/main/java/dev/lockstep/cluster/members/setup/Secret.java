@@ -19,46 +19,50 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The shared secret by which machines recognise each other before they are members. It never travels: each message
-/// carries an HMAC (RFC 2104) over the keys of its sender and its receiver. TLS has proven both keys, so the proof is
-/// of no use on any other connection.
+/// The shared secret by which machines recognize each other before they are members. The secret is never
+/// transmitted. Instead, each message carries a proof, which is an HMAC (RFC 2104) over the keys of its sender
+/// and its receiver. TLS has authenticated both keys, so the proof is useless on a connection between any other
+/// machines.
 ///
-/// The file may have several secrets ([SecretFile]); two machines need one in common. It is read for each message, so
-/// a change needs no restart. Thread-safe.
+/// The file may contain several secrets (see [SecretFile]), and two machines need one secret in common. The file
+/// is read for each message, so a change takes effect without a restart. Thread-safe.
 public record Secret(Path file) {
-    /// Whoever answers at a listed address receives a proof, and can try secrets against it at leisure.
+    /// The minimum length of a secret, in characters. Anyone who answers at a listed address receives a proof,
+    /// and can run an offline brute-force attack against it.
     static final int LENGTH_MIN = 32;
 
     private static final int SECRETS_MAX = 8;
     private static final int FILE_BYTES_MAX = 8192;
     private static final String ALGORITHM = "HmacSHA256";
 
-    /// @throws IOException if the file has no usable secret; the message says how to make one
+    /// @throws IOException if the file has no usable secret; the message explains how to create one
     public void require() throws IOException {
         var _ = secrets();
     }
 
-    /// A member with such a file runs, but admits nobody.
+    /// Returns whether the file contains only comments. A member with such a file runs, but does not admit any
+    /// machine.
     public boolean hasOnlyComments() throws IOException {
         return read().hasOnlyComments();
     }
 
-    /// Why a member with this file admits nobody; empty if the file has a usable secret.
+    /// Returns the reason why a member with this file cannot admit machines, or empty if the file has a usable
+    /// secret.
     public Optional<String> problem() {
         try {
             require();
             return Optional.empty();
         } catch (IOException unusable) {
-            return Optional.of("`lockstep up` cannot add machines through this one: " + unusable.getMessage());
+            return Optional.of("`lockstep up` cannot add machines through this node: " + unusable.getMessage());
         }
     }
 
-    /// See [SecretFile#doubts].
+    /// Returns warnings about lines that may not be meant as secrets. See [SecretFile#doubts].
     public List<String> doubts() throws IOException {
         return read().doubts();
     }
 
-    /// The message with the proofs that its sender knows the secrets.
+    /// Wraps the message together with one proof for each secret that the sender knows.
     Bytes prove(Bytes message, StoreId sender, StoreId receiver) throws IOException {
         Wire.Proven.Builder proven = Wire.Proven.newBuilder().setMessage(Messages.share(message));
         for (String secret : secrets()) {
@@ -67,9 +71,11 @@ public record Secret(Path file) {
         return Messages.encode(proven.build());
     }
 
-    /// @param sender proven by the connection
-    /// @return the message
-    /// @throws PeerCalls.Refused if its sender knows none of the secrets
+    /// Verifies the proofs of a received message.
+    ///
+    /// @param sender the sender, as authenticated by the connection
+    /// @return the message without its proofs
+    /// @throws PeerCalls.Refused if the sender knows none of the secrets
     Bytes check(Bytes received, StoreId sender, StoreId receiver) throws IOException {
         Wire.Proven proven = Messages.decode(Wire.Proven.parser(), received);
         for (String secret : secrets()) {
@@ -88,7 +94,7 @@ public record Secret(Path file) {
             return Bytes.wrap(mac.doFinal(
                     Bytes.utf8("lockstep up from " + sender + " to " + receiver).unsafeArray()));
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java runtime has " + ALGORITHM, missing);
+            throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, missing);
         }
     }
 
@@ -127,9 +133,9 @@ public record Secret(Path file) {
             return Bytes.wrap(in.readNBytes(FILE_BYTES_MAX + 1));
         } catch (NoSuchFileException missing) {
             throw unusable("does not exist");
-        } catch (AccessDeniedException closed) {
+        } catch (AccessDeniedException denied) {
             throw new IOException(
-                    "the secret file " + file + " cannot be read by user " + System.getProperty("user.name"), closed);
+                    "the secret file " + file + " cannot be read by user " + System.getProperty("user.name"), denied);
         } catch (IOException unreadable) {
             throw unusable("cannot be read (" + unreadable.getMessage() + ")");
         }
@@ -137,6 +143,6 @@ public record Secret(Path file) {
 
     private IOException unusable(String why) {
         return new IOException("the secret file " + file + " " + why
-                + ": make one by `openssl rand -hex 32`, and copy it to every machine");
+                + ": generate a secret with `openssl rand -hex 32`, and copy the file to every machine");
     }
 }

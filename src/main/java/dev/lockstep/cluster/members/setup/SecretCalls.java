@@ -11,29 +11,30 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Calls between machines that know the same [Secret], whether or not they are members. Request and answer each carry
-/// the proof. Thread-safe.
+/// Calls between machines that know the same [Secret], whether or not they are members. Both the request and the
+/// answer carry a proof of the secret. Thread-safe.
 record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
     static final String PREFIX = JoinAnswers.PREFIX + "up.";
-    /// Asks whoever listens at an address for its key. The only call without a proof; the next one checks the answer.
+    /// The call that asks the node at an address for its key. It is the only call without a proof. The next call
+    /// verifies the answer.
     private static final String KEY = PREFIX + "key";
-    /// Asks for a [dev.lockstep.base.wire.Wire.Introduction].
+    /// The call that asks a machine for its [dev.lockstep.base.wire.Wire.Introduction].
     static final String MEET = PREFIX + "meet";
-    /// Hands a `FoundingRecord` to a founder.
+    /// The call that sends a `FoundingRecord` to a founder.
     static final String RECORD = PREFIX + "record";
-    /// Asks a member for an `Invitation`.
+    /// The call that asks a member for an `Invitation`.
     static final String INVITE = PREFIX + "invite";
 
-    /// The first handshake of a process that has just started takes seconds on a busy machine.
+    /// This timeout is long, because the first TLS handshake of a new process takes seconds on a busy machine.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Answers callers that have proven the secret.
+    /// Answers callers that have proved that they know the secret.
     @FunctionalInterface
     interface Answers {
         Bytes answer(StoreId caller, String method, Bytes request) throws IOException, InterruptedException;
     }
 
-    /// The node that listens at an address.
+    /// Asks the node that listens at an address for its key, and returns that node as a call target.
     Target find(Address address) throws IOException, InterruptedException {
         Bytes key = Futures.await(calls.call(Target.anybodyAt(address), KEY, Bytes.EMPTY, TIMEOUT), TIMEOUT);
         try {
@@ -42,9 +43,9 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
                 return new Target(Optional.of(store), address);
             }
         } catch (IllegalArgumentException malformed) {
-            // Reported below.
+            // A malformed key is reported by the exception below.
         }
-        throw new IOException(address + ": answers without a key");
+        throw new IOException(address + ": the node at this address did not present a valid key");
     }
 
     Bytes call(Target peer, String method, Bytes request, Duration timeout) throws IOException, InterruptedException {
@@ -53,24 +54,25 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
         try {
             return secret.check(answer, other, self);
         } catch (IllegalArgumentException | PeerCalls.Refused unproven) {
-            throw new IOException(peer.address() + ": answers without knowing the secret", unproven);
+            throw new IOException(peer.address()
+                    + ": the node at this address does not know the shared secret", unproven);
         }
     }
 
-    /// The service for [#PREFIX].
+    /// Returns the service that answers the calls whose names begin with [#PREFIX].
     PeerCalls.Service serving(Answers answers) {
         return (caller, method, request) -> {
             if (method.equals(KEY)) {
                 return Bytes.utf8(self.value());
             }
-            StoreId other = caller.store().orElseThrow(() -> new PeerCalls.Refused("no key was shown"));
+            StoreId other = caller.store().orElseThrow(() -> new PeerCalls.Refused("the caller did not present a key"));
             try {
                 return secret.prove(answers.answer(other, method, secret.check(request, other, self)), self, other);
             } catch (IllegalArgumentException malformed) {
                 throw new IOException(malformed.getMessage(), malformed);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                throw new IOException("stopping", interrupted);
+                throw new IOException("the node is stopping", interrupted);
             }
         };
     }

@@ -7,23 +7,25 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The text of a secret file: one secret in each line, and comments.
+/// The parsed text of a secret file, which contains one secret per line and may contain comments.
 ///
-/// Configuration management puts the same comment into every file, so a comment is public and must never count as a
-/// secret.
+/// Configuration management tools put the same comment into every file. A comment is therefore public, and must
+/// never count as a secret.
 final class SecretFile {
     private static final Pattern COMMENT_START = Pattern.compile("#|;|//");
     private static final Pattern SPACE = Pattern.compile("(?U)\\s");
     private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s(#|;|//)");
-    /// Three words in a row; or a comment without spaces, such as `#managed-by-puppet`.
+    /// Matches text that looks like prose: three consecutive words, or a comment without spaces such as
+    /// `#managed-by-puppet`.
     private static final Pattern PROSE =
             Pattern.compile("\\p{L}{2}[,:;.]?\\s+\\p{L}++[,:;.]?\\s+\\p{L}{2}|^(#|;|//)[\\p{L}\\p{Punct}]*+$");
 
     /// A line that is neither empty nor a comment.
     ///
-    /// @param number  from 1
-    /// @param text    as a clean file would have it
-    /// @param literal with no-break spaces, and decoded as UTF-8 in any case; 1.0.0 knows only this form
+    /// @param number the line number, beginning at 1
+    /// @param text the normalized text of the line
+    /// @param literal the line as version 1.0.0 reads it: always decoded as UTF-8, and with no-break spaces
+    ///     preserved
     record Line(int number, String text, String literal) {
         Stream<String> forms() {
             return Stream.of(text, literal).distinct();
@@ -60,7 +62,8 @@ final class SecretFile {
         return hasComments && secrets.isEmpty();
     }
 
-    /// Lines that count as secrets although their author may not have meant that. Their text is never included.
+    /// Returns a warning for each line that counts as a secret although its author may not have intended that.
+    /// The warnings never include the text of the line.
     List<String> doubts() {
         List<String> doubts = new ArrayList<>();
         for (Line line : secrets) {
@@ -68,7 +71,7 @@ final class SecretFile {
                 doubts.add("line " + line.number() + " seems to end with a comment, but the whole line is the secret");
             } else if (PROSE.matcher(line.text()).find()) {
                 doubts.add("line " + line.number()
-                        + " looks like prose, but counts as a secret: whoever knows that text can become a member");
+                        + " looks like prose, but counts as a secret: anyone who knows that text can join the cluster");
             }
         }
         return doubts;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The machines that `lockstep up --with` lists. A name may lead to several.
+/// The machines that `lockstep up --with` lists. One host name may resolve to several machines.
 ///
-/// @param listed in the given order, not empty; port 0 where none was given
+/// @param listed the addresses in the given order, with port 0 where no port was given; must not be empty
 public record Seeds(List<Address> listed) {
     private static final int LISTED_MAX = 64;
 
@@ -21,7 +21,7 @@ public record Seeds(List<Address> listed) {
         listed = List.copyOf(listed);
     }
 
-    /// Parses hosts, each with or without a port, between commas or spaces.
+    /// Parses a list of hosts that are separated by commas or spaces. Each host may have a port.
     public static Seeds parse(String text) throws InvalidConfiguration {
         List<Address> listed = new ArrayList<>();
         for (String one : text.strip().split("[,\\s]+", -1)) {
@@ -30,8 +30,8 @@ public record Seeds(List<Address> listed) {
             }
         }
         if (listed.isEmpty() || listed.size() > LISTED_MAX) {
-            throw new InvalidConfiguration("--with lists " + listed.size() + " machines: name 1 to " + LISTED_MAX
-                    + " of them, such as --with web1,web2,web3");
+            throw new InvalidConfiguration("--with lists " + listed.size() + " machines: specify 1 to " + LISTED_MAX
+                    + " machines, such as --with web1,web2,web3");
         }
         return new Seeds(listed.stream().distinct().toList());
     }
@@ -44,13 +44,14 @@ public record Seeds(List<Address> listed) {
                 return address;
             }
         } catch (IllegalArgumentException malformed) {
-            // Reported below.
+            // A malformed address is reported by the exception below.
         }
         throw new InvalidConfiguration(
-                "--with: " + text + " is no host: write it like web1, 10.0.0.1 or web1:" + OwnAddress.PORT);
+                "--with: " + text + " is not a valid host: write it like web1, 10.0.0.1 or web1:" + OwnAddress.PORT);
     }
 
-    /// The address of this machine on its way to the others, with the port of the first one that is listed.
+    /// Returns this machine's source address on the route to the listed machines, with the port of the first
+    /// listed machine.
     public Address own() throws InvalidConfiguration {
         int port = listed.getFirst().port() == 0
                 ? OwnAddress.PORT
@@ -68,9 +69,10 @@ public record Seeds(List<Address> listed) {
         return new Address(OwnAddress.usual().host(), port);
     }
 
-    /// Asks the name service now. A name that it does not know stays in the list, and does not answer.
+    /// Resolves the host names. A name that cannot be resolved remains in the list, and behaves like a machine
+    /// that does not respond.
     ///
-    /// @param own the address of this node, whose port is that of all that have none
+    /// @param own the address of this node, whose port is the default for hosts that are listed without a port
     List<Address> resolve(Address own) {
         return listed.stream()
                 .map(seed -> seed.port() == 0 ? new Address(seed.host(), own.port()) : seed)
@@ -84,7 +86,7 @@ public record Seeds(List<Address> listed) {
         if (seed.port() == own.port() && found.stream().anyMatch(one -> isOwnName(seed, one))) {
             return Stream.of(own);
         }
-        // A machine with an address of each family listens on one of them only.
+        // A machine that has both an IPv4 and an IPv6 address listens on only one of them.
         List<Address> alike = found.stream()
                 .filter(one -> (one instanceof Inet6Address) == own.host().contains(":"))
                 .map(InetAddress::getHostAddress)
@@ -94,7 +96,8 @@ public record Seeds(List<Address> listed) {
         return alike.isEmpty() ? Stream.of(seed) : alike.stream();
     }
 
-    /// Debian's `/etc/hosts` leads the name of a machine to a loopback address.
+    /// Returns whether `seed` is this machine's own host name, which Debian's `/etc/hosts` maps to a loopback
+    /// address.
     private static boolean isOwnName(Address seed, InetAddress found) {
         return found.isLoopbackAddress() && !seed.host().equals("localhost") && !OwnAddress.isLiteral(seed.host());
     }

@@ -30,9 +30,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures the line to each member once a minute, and moves the leader to where a majority is near, or to where an
-/// administrator wants it. Members exchange a greeting for that, which also shows whether they take compressed calls.
-/// Thread-safe; [#round] is called by one thread.
+/// Measures the round-trip time to each member once a minute. Moves the leadership to a server that is close to a
+/// majority, or to the server that an administrator has chosen. For this purpose the members exchange a greeting
+/// message, which also reveals whether they support compressed calls. Thread-safe, but only one thread may call
+/// [#round].
 public final class LineSurvey {
     public static final String PREFIX = "line.";
 
@@ -46,34 +47,36 @@ public final class LineSurvey {
     private final Members members;
     private final Consensus consensus;
     private final PeerQuestions questions;
-    private final PeerLines lines;
+    private final PeerLines links;
     private final WantedLeader wanted;
     private final LeaderChoice choice = new LeaderChoice();
     private final Map<StoreId, Visits> visits = new HashMap<>();
-    /// Of the members that have answered their last greeting.
+    /// The reach of each member that answered its last greeting, which is its round-trip time to the nearest
+    /// majority.
     private final Map<NodeId, Duration> reaches = new ConcurrentHashMap<>();
     private final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     private long rounds;
     private long committedBefore;
 
-    /// When a member is measured next.
+    /// The schedule for measuring the link to one member.
     private static final class Visits {
         private volatile long dueRound;
         private int pauseRounds = 1;
     }
 
     public LineSurvey(
-            NodeId self, Members members, Consensus consensus, PeerQuestions questions, PeerLines lines, Path state)
+            NodeId self, Members members, Consensus consensus, PeerQuestions questions, PeerLines links, Path state)
             throws IOException {
         this.self = self;
         this.members = members;
         this.consensus = consensus;
         this.questions = questions;
-        this.lines = lines;
+        this.links = links;
         this.wanted = new WantedLeader(new DurableFiles(), state);
     }
 
-    /// Does not wait for any peer.
+    /// Starts the measurements that are due, and periodically checks the choice of the leader. Does not wait for
+    /// any peer.
     public Optional<Duration> round() {
         List<Member> others = others();
         visits.keySet().retainAll(others.stream().map(Member::store).toList());
@@ -83,7 +86,7 @@ public final class LineSurvey {
             if (next.dueRound <= round) {
                 next.dueRound = Long.MAX_VALUE;
                 Thread.ofPlatform().daemon().name("line-" + member.node()).start(() -> {
-                    boolean isNew = lines.to(member.node()).roundTrip().isEmpty();
+                    boolean isNew = links.to(member.node()).roundTrip().isEmpty();
                     next.pauseRounds = visit(member)
                             ? MEASURE_EVERY_ROUNDS
                             : isNew ? 2 : Math.min(2 * next.pauseRounds, MEASURE_EVERY_ROUNDS);
@@ -107,10 +110,12 @@ public final class LineSurvey {
         return members.all().stream().filter(one -> !one.node().equals(self)).toList();
     }
 
-    /// @return whether the member has answered
+    /// Measures the round-trip time to a member and sends it a greeting.
+    ///
+    /// @return whether the member answered
     private boolean visit(Member member) {
         try {
-            RoundTrips.measure(member.address(), lines.to(member.node()));
+            RoundTrips.measure(member.address(), links.to(member.node()));
         } catch (IOException away) {
             unreachable.add(member.node());
             return false;
@@ -119,7 +124,7 @@ public final class LineSurvey {
         return greet(member.node()).join();
     }
 
-    /// @return completes with whether the member has answered
+    /// @return a future that completes with true if the member answered the greeting
     private CompletableFuture<Boolean> greet(NodeId member) {
         return questions
                 .carry(member, PeerCalls.GREETING, greeting(), SILENCE_MAX)
@@ -142,8 +147,8 @@ public final class LineSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-            // The next greeting brings it again.
-            log.atDebug().addKeyValue("cause", full.toString()).log("the choice of a leader is not stored");
+            // The failure is harmless, because the next greeting delivers the chosen leader again.
+            log.atDebug().addKeyValue("cause", full.toString()).log("the chosen leader could not be stored");
         }
         return greeting;
     }
@@ -155,7 +160,7 @@ public final class LineSurvey {
                 voters.stream()
                         .map(Member::node)
                         .filter(one -> !one.equals(self) && !unreachable.contains(one))
-                        .flatMap(one -> lines.to(one).roundTrip().stream())
+                        .flatMap(one -> links.to(one).roundTrip().stream())
                         .toList());
     }
 
@@ -173,14 +178,16 @@ public final class LineSurvey {
         Optional<NodeId> next = choice.next(self, fit, wanted.in(status.term()));
         for (Member voter : members.list()) {
             if (next.equals(Optional.of(voter.node()))) {
-                log.atInfo().addKeyValue("node", voter.node()).log("handing over to a pinned or nearer leader");
-                // If it fails, later rounds try again.
+                log.atInfo().addKeyValue("node", voter.node()).log(
+                        "transferring leadership to the pinned leader or to a server that is closer to the majority");
+                // If the transfer fails, a later round retries it.
                 var _ = consensus.transferLeadership(voter);
             }
         }
     }
 
-    /// Makes a server the leader until the next election. A pinned one also leads again whenever it is back.
+    /// Makes a server the leader until the next election. A pinned server also regains the leadership whenever it
+    /// becomes available again.
     public void chooseLeader(NodeId leader, boolean isPinned) throws IOException, InterruptedException {
         long termBefore = consensus.status().term();
         boolean isChange = !leader.equals(consensus.status().leader());
@@ -202,12 +209,13 @@ public final class LineSurvey {
         });
     }
 
-    /// Measures the lines to the other voters now, one after the other. Takes seconds for each far one.
+    /// Measures the links to the other voters immediately, one after the other. Each high-latency link takes
+    /// several seconds.
     public List<LineTrial> tryLines() throws InterruptedException {
         List<LineTrial> trials = new ArrayList<>();
         for (Member voter : members.list()) {
             if (!voter.node().equals(self)) {
-                trials.add(LineTrial.of(voter, lines.to(voter.node()), questions));
+                trials.add(LineTrial.of(voter, links.to(voter.node()), questions));
             }
         }
         return trials;

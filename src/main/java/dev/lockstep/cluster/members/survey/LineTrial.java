@@ -14,11 +14,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The line to one member, measured on demand with random bytes.
+/// The result of an on-demand measurement of the link to one member, made by transferring random bytes.
 ///
-/// @param passes       `all`; `small` if large packets vanish; `nothing` if the member does not answer
-/// @param sendRate     in bytes a second; null unless all passes and the member's build takes part
-/// @param receiveRate  likewise
+/// @param passes which packets get through: `all`, `small` if large packets are dropped, or `nothing` if the
+///     member does not respond
+/// @param sendRate the bandwidth to the member in bytes per second. It is null unless all packets get through and
+///     the member's version supports the measurement
+/// @param receiveRate the bandwidth from the member in bytes per second, or null in the same cases
 public record LineTrial(
         String node,
         String passes,
@@ -33,32 +35,33 @@ public record LineTrial(
     private static final long LONG_ENOUGH_NANOS = 500_000_000;
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    static LineTrial of(Member member, PeerLine line, PeerQuestions questions) throws InterruptedException {
+    static LineTrial of(Member member, PeerLine link, PeerQuestions questions) throws InterruptedException {
         NodeId peer = member.node();
         try {
-            RoundTrips.measure(member.address(), line);
+            RoundTrips.measure(member.address(), link);
         } catch (IOException away) {
-            return of(peer, "nothing", line, null, null);
+            return of(peer, "nothing", link, null, null);
         }
         if (!answers(questions, peer)) {
-            return of(peer, "nothing", line, null, null);
+            return of(peer, "nothing", link, null, null);
         }
         try {
-            return of(peer, "all", line, rate(questions, peer, line, true), rate(questions, peer, line, false));
+            return of(peer, "all", link, rate(questions, peer, link, true), rate(questions, peer, link, false));
         } catch (PeerCalls.Silent swallowed) {
-            return of(peer, answers(questions, peer) ? "small" : "nothing", line, null, null);
+            return of(peer, answers(questions, peer) ? "small" : "nothing", link, null, null);
         } catch (IOException olderBuild) {
-            return of(peer, "all", line, null, null);
+            return of(peer, "all", link, null, null);
         }
     }
 
     private static LineTrial of(
-            NodeId peer, String passes, PeerLine line, @Nullable Long send, @Nullable Long receive) {
-        Long micros = line.roundTrip().map(time -> time.toNanos() / 1000).orElse(null);
-        return new LineTrial(peer.value(), passes, micros, line.isFar(), send, receive);
+            NodeId peer, String passes, PeerLine link, @Nullable Long send, @Nullable Long receive) {
+        Long micros = link.roundTrip().map(time -> time.toNanos() / 1000).orElse(null);
+        return new LineTrial(peer.value(), passes, micros, link.isFar(), send, receive);
     }
 
-    /// The first call may wait behind a large packet. The second one then has a new connection.
+    /// Pings the peer up to twice. The first ping may be stuck behind a large packet, in which case the second
+    /// ping uses a new connection.
     private static boolean answers(PeerQuestions questions, NodeId peer) throws InterruptedException {
         boolean isFirstAnswered = ping(questions, peer);
         return isFirstAnswered || ping(questions, peer);
@@ -73,10 +76,11 @@ public record LineTrial(
         }
     }
 
-    /// Sends or receives four times as many bytes each time, so that TCP reaches its speed.
-    private static long rate(PeerQuestions questions, NodeId peer, PeerLine line, boolean isSending)
+    /// Measures the bandwidth in one direction, in bytes per second. Each probe is four times as large as the
+    /// previous one, so that TCP reaches its full speed.
+    private static long rate(PeerQuestions questions, NodeId peer, PeerLine link, boolean isSending)
             throws IOException, InterruptedException {
-        long roundTripNanos = line.roundTrip().orElseThrow().toNanos();
+        long roundTripNanos = link.roundTrip().orElseThrow().toNanos();
         for (int bytes = BYTES_FIRST; ; bytes *= 4) {
             long beganNanos = System.nanoTime();
             probe(questions, peer, isSending ? bytes : 0, isSending ? 0 : bytes);
@@ -93,7 +97,8 @@ public record LineTrial(
                 .setLoad(Messages.share(random(sent)))
                 .setWantedBytes(wanted)
                 .build());
-        // With a deadline: the answers to other calls must not keep a lost probe waiting.
+        // The probe has a fixed deadline, because answers to other calls must not extend the wait for a lost
+        // probe.
         Duration timeout =
                 SILENCE_MAX.plusSeconds(sent + wanted == 0 ? 0 : BYTES_FIRST / PeerLine.BYTES_PER_SECOND_MIN);
         try {

@@ -8,27 +8,30 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 
-/// Measures the round trip to a member by the time that TCP takes to connect. The peer's kernel answers that, so a busy
-/// machine next door does not seem far away. The far end of a forwarded port of SSH is not seen.
+/// Measures the round-trip time to a member as the time that TCP takes to connect. The peer's kernel answers the
+/// handshake, so a busy nearby machine is not mistaken for a distant one. With an SSH port forwarding, only the
+/// time to the local end of the tunnel is measured.
 final class RoundTrips {
     private static final int TIMEOUT_MILLIS = 3_000;
-    /// A long time may come from a pause of this thread, so it is measured again.
+    /// The maximum number of attempts. A long time may be caused by a pause of this thread, so it is measured
+    /// again.
     private static final int TRIES = 4;
 
     private RoundTrips() {}
 
-    /// Blocks. Not for a virtual thread, whose wait for a carrier would be measured, too.
+    /// Measures the round-trip time and records it in `link`. This method blocks. Do not call it on a virtual
+    /// thread, because the wait for a carrier thread would distort the measurement.
     ///
     /// @throws IOException if the member does not accept connections
-    static void measure(Address address, PeerLine line) throws IOException {
+    static void measure(Address address, PeerLine link) throws IOException {
         InetSocketAddress peer = new InetSocketAddress(address.host(), address.port());
-        int tries = line.roundTrip().isPresent() ? 1 : TRIES;
+        int tries = link.roundTrip().isPresent() ? 1 : TRIES;
         do {
             try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 long beganNanos = System.nanoTime();
                 socket.connect(peer, TIMEOUT_MILLIS);
-                line.measured(Duration.ofNanos(System.nanoTime() - beganNanos));
+                link.measured(Duration.ofNanos(System.nanoTime() - beganNanos));
             }
-        } while (--tries > 0 && line.isFar());
+        } while (--tries > 0 && link.isFar());
     }
 }

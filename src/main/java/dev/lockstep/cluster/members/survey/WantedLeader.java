@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The leader that an administrator has chosen. The members pass the newest wish on in their greetings, and each keeps
-/// it in its state directory. Thread-safe.
+/// The leader that an administrator has chosen. The members pass the newest choice to each other in their
+/// greetings, and each member stores it in its state directory. Thread-safe.
 final class WantedLeader {
     private static final String FILE = "leader";
 
@@ -35,14 +35,14 @@ final class WantedLeader {
         return wish;
     }
 
-    /// @return empty if the cluster chooses in this term
+    /// @return the chosen leader for this term, or empty if the cluster may choose its leader freely
     Optional<NodeId> in(long term) {
         Wire.LeaderWish now = wish;
         boolean holds = !now.getNode().isEmpty() && (now.getLastTerm() == 0 || term <= now.getLastTerm());
         return holds ? Optional.of(new NodeId(now.getNode())) : Optional.empty();
     }
 
-    /// @param lastTerm 0 for ever
+    /// @param lastTerm the last term in which the choice applies, or 0 if it applies indefinitely
     void choose(Optional<NodeId> node, long lastTerm, long nowMillis) throws IOException {
         take(Wire.LeaderWish.newBuilder()
                 .setVersion(Math.max(wish.getVersion() + 1, nowMillis))
@@ -51,7 +51,7 @@ final class WantedLeader {
                 .build());
     }
 
-    /// Keeps a wish if it is newer.
+    /// Stores a choice from another member if it is newer than the current choice.
     synchronized void take(Wire.LeaderWish other) throws IOException {
         if (other.getVersion() > wish.getVersion()) {
             CheckedFile.write(

@@ -34,10 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a follower answers to a leader that sends entries.
+/// Tests how a follower answers a leader that sends log entries.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class AppendedEntriesIT {
-    /// The name by which Ratis lets a test run code on the thread that writes the log, before it writes anything.
+    /// The name of the Ratis injection point that runs test code on the log writer thread before that thread
+    /// writes anything.
     private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
     @TempDir
@@ -87,10 +88,10 @@ final class AppendedEntriesIT {
         cluster.close();
     }
 
-    /// The leader sends entries again after its follower has answered that it lacks them. By then it may have
-    /// newer ones.
+    /// The leader resends entries after the follower has reported them as missing. By then, the leader may have
+    /// newer entries to send with them.
     @Test
-    void followerConfirmsNoEntryThatItsLogLacks() throws IOException {
+    void followerDoesNotAcknowledgeEntriesMissingFromItsLog() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> longer = server.appendEntriesAsync(request(1, 4));
         mayWrite.countDown();
@@ -100,10 +101,10 @@ final class AppendedEntriesIT {
     }
 
     @Test
-    void followerConfirmsNoEntryThatIsNotOnItsDisk() throws IOException {
+    void followerDoesNotAcknowledgeEntriesBeforeTheyAreOnDisk() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> again = server.appendEntriesAsync(request(1, 2));
-        // Ratis itself does.
+        // Without the wrapper, Ratis acknowledges the repeated request immediately.
         assertThat(cluster.ended(
                         "the request to Ratis", follower.getRaftServer().appendEntriesAsync(request(1, 2))))
                 .isCompleted();
@@ -114,17 +115,18 @@ final class AppendedEntriesIT {
     }
 
     @Test
-    void followerConfirmsNothingToLeaderWhoseTermIsOver() throws IOException {
+    void followerDoesNotAcknowledgeEntriesFromAStaleLeader() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> old = server.appendEntriesAsync(request(1, 2));
-        assertThat(cluster.ended("the next leader", server.appendEntriesAsync(request(2, 0))))
+        assertThat(cluster.ended("the request of the next leader", server.appendEntriesAsync(request(2, 0))))
                 .isCompleted();
         mayWrite.countDown();
-        assertThat(cluster.ended("the old leader", old)).isCompletedExceptionally();
+        assertThat(cluster.ended("the request of the old leader", old)).isCompletedExceptionally();
     }
 
-    /// After an error the leader may begin again far back, and then skip the rest that the follower has.
+    /// After an error, the leader may resend much older entries, and then skip the later entries that the
+    /// follower already has.
     @Test
-    void entriesThatComeAgainUndoNoLaterChangeOfMembers() throws IOException {
+    void resentEntriesDoNotRevertALaterMembershipChange() throws IOException {
         mayWrite.countDown();
         LogEntryProto members = LogEntryProto.newBuilder()
                 .setTerm(1)
@@ -136,9 +138,10 @@ final class AppendedEntriesIT {
                 .build();
         var all = server.appendEntriesAsync(
                 request(1, 2).toBuilder().addEntries(members).build());
-        assertThat(cluster.ended("all entries", all)).isCompleted();
+        assertThat(cluster.ended("the request with all entries", all)).isCompleted();
 
-        AppendEntriesReplyProto again = cluster.ended("the first ones", server.appendEntriesAsync(request(1, 2)))
+        AppendEntriesReplyProto again = cluster.ended(
+                "the request that repeats the first entries", server.appendEntriesAsync(request(1, 2)))
                 .join();
 
         assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
@@ -146,12 +149,13 @@ final class AppendedEntriesIT {
         assertThat(again.getIsHearbeat()).isFalse();
     }
 
-    /// Ratis keeps in memory all that is not applied: a node that comes back to a long log would end.
+    /// Ratis keeps all unapplied entries in memory, so a node that returns to a long log would otherwise run out
+    /// of memory.
     @Test
-    void followerConfirmsWhatIsCommittedWithoutItOnlyOnceAllBeforeIsApplied() throws IOException {
+    void laggingFollowerDelaysAcknowledgementUntilEarlierEntriesAreApplied() throws IOException {
         mayWrite.countDown();
         CompletableFuture<AppendEntriesReplyProto> second = new CompletableFuture<>();
-        // Nothing is applied meanwhile.
+        // Holding the lock of the state prevents entries from being applied.
         synchronized (cluster.state(cluster.founders().getFirst())) {
             var first = server.appendEntriesAsync(
                     request(1, 0, 2).toBuilder().setLeaderCommit(3).build());
@@ -174,7 +178,8 @@ final class AppendedEntriesIT {
         return request(term, 0, entries);
     }
 
-    /// Entries of a log, from the leader of a term: the second founder leads in term 1, the third in term 2.
+    /// Builds an append request from the leader of `term`. The second founder is the leader in term 1, and the
+    /// third founder in term 2.
     private AppendEntriesRequestProto request(int term, int from, int to) {
         List<LogEntryProto> sent = LongStream.range(from, to)
                 .mapToObj(index -> LogEntryProto.newBuilder()

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// The only way to one node. When it is cut nobody is told: connections stay open, and nothing comes through
-/// them any more. Thread-safe.
+/// A TCP proxy that is the only route to one node. When it is cut, it silently drops all traffic, and the
+/// connections stay open. Thread-safe.
 public final class Cable implements AutoCloseable {
     private final ServerSocket end;
     private final Address node;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    /// Counts the cuts and the repairs: odd while it is cut.
+    /// The number of cuts and repairs so far. The number is odd while the cable is cut.
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean losesAnswers;
@@ -33,7 +33,7 @@ public final class Cable implements AutoCloseable {
         Thread.ofVirtual().name("cable").start(this::accept);
     }
 
-    /// Where to call the node.
+    /// Returns the address at which other nodes reach the node through this cable.
     Address address() {
         return new Address(node.host(), end.getLocalPort());
     }
@@ -43,33 +43,33 @@ public final class Cable implements AutoCloseable {
         changes.incrementAndGet();
     }
 
-    /// For new connections.
+    /// Lets new connections work again. Connections from before the repair stay dead.
     public void repair() {
         changes.incrementAndGet();
     }
 
-    /// The node's bytes vanish until [#reset].
+    /// Drops all bytes that the node sends, until [#reset] is called.
     void loseAnswers() {
         losesAnswers = true;
     }
 
-    /// Closes all connections, so that both sides notice it.
+    /// Closes all connections in a way that both sides notice.
     void reset() {
         sockets.forEach(Cable::close);
         losesAnswers = false;
     }
 
-    /// Lets bytes reach the node at this rate, over all connections together.
+    /// Limits the combined rate of all connections towards the node.
     void limit(int bytesPerSecond) {
         towardsNode.set(bytesPerSecond);
     }
 
-    /// Towards the node.
+    /// Returns the number of bytes that were sent towards the node.
     long carriedBytes() {
         return carriedBytes.get();
     }
 
-    /// How many connections were opened in vain since it was cut.
+    /// Returns the number of connections that were opened and ignored since the cable was cut.
     int lostConnections() {
         return lost.get();
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The calls of the engine's updater, one by one.
+/// Tests the state machine by making the calls of the Ratis updater thread one at a time.
 final class CatalogStateMachineTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long BYTES_MIN = 1000;
@@ -58,7 +58,7 @@ final class CatalogStateMachineTest {
         machine.initialize(named(), RaftGroupId.randomId(), storage);
     }
 
-    /// A server that is asked for nothing but its name.
+    /// Returns a stub server that supports only `getId`.
     private static RaftServer named() {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
@@ -77,7 +77,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void ownSnapshotThatOneFromTheLeaderHasOvertakenDoesNotCount() throws IOException {
+    void localSnapshotIsIgnoredIfTheLeaderSentANewerSnapshot() throws IOException {
         CompletableFuture<Void> held = state.holdSyncPoints();
         machine.notifyTermIndexUpdated(1, 5);
         assertThat(machine.takeSnapshot()).isNegative();
@@ -91,7 +91,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void snapshotTakesItsPlaceWhenTheOneBeforeIsLoadedAndTheUpdaterHasNotedIt() throws Exception {
+    void newSnapshotWaitsUntilUpdaterHasFinishedLoadingThePreviousSnapshot() throws Exception {
         CountDownLatch isSlow = state.holdInstalls();
         machine.pause();
         leaderSends(5);
@@ -110,7 +110,7 @@ final class CatalogStateMachineTest {
         awaitWaiting(next);
         isSlow.countDown();
         Awaitility.await().atMost(PATIENCE).until(() -> state.appliedIndex() == 5);
-        // Of another thread the question says nothing.
+        // This call must not count as progress, because it does not come from the updater thread.
         machine.getLastAppliedTermIndex();
         awaitWaiting(next);
         mayGoOn.countDown();
@@ -123,9 +123,9 @@ final class CatalogStateMachineTest {
         Awaitility.await().atMost(PATIENCE).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
     }
 
-    /// The engine asks for it at each message.
+    /// Ratis asks for the latest snapshot with each message, so the answer has to be cached.
     @Test
-    void latestSnapshotIsReadFromDiskOnlyWhenItIsLoaded() throws IOException {
+    void latestSnapshotIsCachedUntilANewSnapshotIsLoaded() throws IOException {
         machine.pause();
         leaderSends(9);
         assertThat(machine.getLatestSnapshot()).isNull();
@@ -134,7 +134,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void logIsCutUpToTheSnapshotBefore() {
+    void logIsCompactedUpToThePreviousSnapshot() {
         machine.notifyTermIndexUpdated(1, 5);
         assertThat(cutAfterSnapshot(5)).isNegative();
         machine.notifyTermIndexUpdated(1, 10);
@@ -142,7 +142,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void fewLargeEntriesAreEnoughForASnapshot() {
+    void aFewLargeEntriesTriggerASnapshot() {
         machine.notifyTermIndexUpdated(1, 2);
         assertThat(machine.takeSnapshot()).isNegative();
         pace.applied((int) BYTES_MIN);
@@ -154,7 +154,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void snapshotThatFailedIsTriedAgainAfterAsMuchAsBefore() {
+    void failedSnapshotIsRetriedAfterTheUsualNumberOfEntries() {
         state.refuseSyncPoints();
         machine.notifyTermIndexUpdated(1, 5);
         machine.takeSnapshot();
@@ -162,7 +162,9 @@ final class CatalogStateMachineTest {
         assertThat(pace.isDue(10, null)).isTrue();
     }
 
-    /// @return up to where the log is cut once there is a snapshot of that index; negative if it is not
+    /// Waits until a snapshot at `logIndex` exists.
+    ///
+    /// @return the index up to which the log is compacted, or a negative number if it is not compacted
     private long cutAfterSnapshot(long logIndex) {
         AtomicLong cut = new AtomicLong();
         Awaitility.await().atMost(PATIENCE).until(() -> {
@@ -181,9 +183,10 @@ final class CatalogStateMachineTest {
         MD5FileUtil.computeAndSaveMd5ForFile(file);
     }
 
-    /// Ratis stores the members of a snapshot on one thread, and applies the log behind it on another.
+    /// Ratis stores the member list of a snapshot on one thread, and applies the entries after the snapshot on
+    /// another thread.
     @Test
-    void twoThreadsReportMembersAtOnce() throws InterruptedException {
+    void twoThreadsCanReportMembershipChangesConcurrently() throws InterruptedException {
         Runnable reports = () -> {
             for (int index = 1; index <= 200; index++) {
                 machine.notifyConfigurationChanged(1, index, RaftConfigurationProto.getDefaultInstance());
@@ -196,14 +199,14 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void engineThatStopsByItselfEndsTheNode() {
+    void unexpectedRatisShutdownFailsTheNode() {
         machine.started(() -> new IOException("it stopped"));
         machine.close();
         assertThat(state.failures()).hasSize(1);
     }
 
     @Test
-    void engineThatIsStoppedDoesNot() {
+    void requestedRatisShutdownDoesNotFailTheNode() {
         machine.started(() -> new IOException("it stopped"));
         machine.stopping();
         machine.close();

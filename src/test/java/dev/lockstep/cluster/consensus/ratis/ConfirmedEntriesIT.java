@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a store takes for a proof that it was put back to an older state.
+/// Tests which answers a node accepts as proof that its store was restored to an older state.
 final class ConfirmedEntriesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -72,33 +72,35 @@ final class ConfirmedEntriesIT {
         ByteBuffer answer = ByteBuffer.allocate(numbers.length * Long.BYTES);
         LongStream.of(numbers).forEach(answer::putLong);
         otherPort.serve(ConfirmedEntries.LOG_END, (_, _, _) -> Bytes.wrap(answer.array()));
-        // Connects; on a busy machine that may take longer than the questions wait.
+        // This call opens the connection, which on a busy machine may take longer than the timeout of the real
+        // requests.
         Futures.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
     @Test
-    void storeThatLacksEntriesOfItsTermOrOfANewerOneIsOlder() throws Exception {
+    void rollbackIsDetectedIfEntriesOfCurrentOrNewerTermAreMissing() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(2, 70)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The member may have led in term 3 and not know yet that the next leader has replaced its last entries.
+    /// The answering member may have been the leader in term 3, and may not know yet that the next leader has
+    /// overwritten its last entries.
     @Test
-    void storeWithFewerEntriesOfANewerTermIsNotOlder() throws Exception {
+    void shorterLogInANewerTermIsNotARollback() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(4, 20)).isFalse();
     }
 
     @Test
-    void leaderOfTheFirstReleaseTellsTheIndexAlone() throws Exception {
+    void rollbackIsDetectedFromIndexOnlyAnswerOfTheFirstRelease() throws Exception {
         otherAnswers(50);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The leader may send one just before the process ends.
+    /// The leader may send a snapshot just before the process exits.
     @Test
     void snapshotCountsAsPartOfTheLog() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("sm")).resolve("snapshot.3_40"));
@@ -106,7 +108,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void whatMembersHadIsStoredUnlessItsFileIsDamaged() throws IOException {
+    void logEndsArePersistedAndADamagedFileIsIgnored() throws IOException {
         RaftPeerId peer = RaftMembers.peerId(other);
         LogEnds ends = LogEnds.read(directory);
         ends.learn(peer, TermIndex.valueOf(3, 50));

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// There is a heartbeat every five seconds: with these alone the test would take longer than it may.
+/// Tests how the leader sends entries and commit indexes. Heartbeats are several seconds apart here, so the tests
+/// would time out if they depended on heartbeats.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class EntrySenderIT {
     private static final int PROPOSALS = 40;
@@ -59,15 +60,16 @@ final class EntrySenderIT {
                                 .getReplyId()
                                 .equals(RaftMembers.peerId(member).toByteString()))
                         .toList();
-                // Besides a heartbeat now and then.
+                // The limit allows for an occasional heartbeat.
                 assertThat(received.size()).isLessThan(2 * PROPOSALS + PROPOSALS / 2);
             }
         }
     }
 
-    /// No further entry has to follow: a new leader takes none before its first one is committed.
+    /// The commit must not depend on a further entry, because a new leader accepts no entry before its first
+    /// entry is committed.
     @Test
-    void entryIsCommittedAlthoughItsOnlyConfirmationWasLost() throws IOException {
+    void entryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             List<Cable> cables = cluster.layCables();
             cluster.beSilentFor(Duration.ofSeconds(6));
@@ -88,17 +90,18 @@ final class EntrySenderIT {
             cable.reset();
 
             cluster.await(
-                    "it is committed", () -> cluster.state(leader).commands().contains("unconfirmed"));
+                    "the entry is committed", () -> cluster.state(leader).commands().contains("unconfirmed"));
         }
     }
 
-    /// @param isAnswerDue whether entries are under way then; their confirmation makes the newcomer a member
+    /// @param isAnswerDue whether entries are in flight when the sender fails. Their acknowledgement makes the
+    ///     new node a member
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void newcomerJoinsAlthoughItsFirstSenderFails(boolean isAnswerDue) throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.startUntilOneLeads();
-            // More than one message.
+            // These entries do not fit into one message.
             for (int number = 0; number < 3; number++) {
                 cluster.proposeToAll(number + "x".repeat(600_000));
             }
@@ -130,7 +133,7 @@ final class EntrySenderIT {
 
             assertThat(hasFailed).isTrue();
             cluster.await(
-                    "it has the log", () -> cluster.state(newcomer).commands().size() == 3);
+                    "the newcomer has the log", () -> cluster.state(newcomer).commands().size() == 3);
         }
     }
 

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/// Who reaches the log of a real server, and what its administrator is told of the others.
+/// Tests which callers can reach the log of a real server, and which warnings are logged about refused callers.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class GateIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -75,30 +75,31 @@ final class GateIT {
                 .toList();
     }
 
-    /// Two real nodes are no majority of five, though one of them answers for a third.
+    /// Two real nodes are not a majority of five, even if one of them also answers at the address of a third
+    /// node.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nodeAtTheAddressOfAnotherCountsOnce(boolean hasKeys) throws IOException {
+    void nodeAtAnotherNodesAddressCountsOnlyOnceTowardsTheMajority(boolean hasKeys) throws IOException {
         List<NodeKey> keys = hasKeys ? MadeKeys.in(home, 5) : List.of();
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member first = cluster.founders().get(0);
             cluster.start(first);
             cluster.start(cluster.founders().get(1));
             String reason = hasKeys ? "answers at the address of" : "the message is for node3@";
-            cluster.await("the third was asked", () -> told().toString().contains(reason));
+            cluster.await("the call to the third node was refused", () -> told().toString().contains(reason));
             assertThat(cluster.ended("a proposal", cluster.log(first).propose(Bytes.utf8("of two"))))
                     .isCompletedExceptionally();
             assertThat(cluster.log(first).status().role()).isNotEqualTo(ConsensusStatus.RaftRole.LEADER);
             assertThat(cluster.state(first).commands()).isEmpty();
-            // A real third one makes a majority.
+            // A real third node completes the majority.
             cluster.start(cluster.founders().get(3));
             cluster.await("there is a leader", () -> cluster.log(first).status().hasQuorum());
         }
     }
 
-    /// Also a member that uses the name of another one.
+    /// A member that uses the name of another member is refused, too.
     @Test
-    void messagesOfTheLogAreTakenFromMembersInTheirOwnNameOnly() throws Exception {
+    void raftMessagesAreAcceptedOnlyFromMembersUsingTheirOwnName() throws Exception {
         List<NodeKey> keys = MadeKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);
@@ -107,15 +108,15 @@ final class GateIT {
             cluster.start(here);
             Gate gate = new Gate(fifth, PeerBuild.own(fifth.node()), true);
             SslContext withKey = GrpcUtil.buildSslContextForClient(PeerTls.of(keys.get(4), gate));
-            try (Line line = new Line(here, withKey)) {
-                assertThat(line.refusal(cluster, fifth, here)).isEmpty();
-                assertThat(line.refusal(cluster, fourth, here)).contains("calls itself node4@");
-                assertThat(line.refusal(cluster, fifth, fourth)).contains("the message is for node4@");
+            try (RaftConnection connection = new RaftConnection(here, withKey)) {
+                assertThat(connection.refusal(cluster, fifth, here)).isEmpty();
+                assertThat(connection.refusal(cluster, fourth, here)).contains("claims to be node4@");
+                assertThat(connection.refusal(cluster, fifth, fourth)).contains("the message is for node4@");
                 cluster.port(here).trust(store -> !store.equals(fifth.store()));
-                assertThat(line.refusal(cluster, fifth, here)).contains(fifth.store() + " is that of no member");
+                assertThat(connection.refusal(cluster, fifth, here)).contains(fifth.store() + " is that of no member");
             }
             cluster.await(
-                    "all was told",
+                    "all three refusals were logged",
                     () -> told().stream()
                                     .filter(line -> line.contains("with key " + fifth.store()))
                                     .count()
@@ -123,17 +124,17 @@ final class GateIT {
             SslContext withoutKey = GrpcSslContexts.forClient()
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .build();
-            try (Line line = new Line(here, withoutKey)) {
-                assertThat(line.refusal(cluster, fifth, here)).startsWith("UNAVAILABLE");
+            try (RaftConnection connection = new RaftConnection(here, withoutKey)) {
+                assertThat(connection.refusal(cluster, fifth, here)).startsWith("UNAVAILABLE");
             }
-            try (Line line = new Line(here, null)) {
-                assertThat(line.refusal(cluster, fifth, here)).startsWith("UNAVAILABLE");
+            try (RaftConnection connection = new RaftConnection(here, null)) {
+                assertThat(connection.refusal(cluster, fifth, here)).startsWith("UNAVAILABLE");
             }
         }
     }
 
     @Test
-    void strangerMayAskToJoinAndNothingElse() throws Exception {
+    void nonMemberMayOnlyMakeJoinCalls() throws Exception {
         List<NodeKey> keys = MadeKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);
@@ -151,19 +152,19 @@ final class GateIT {
         return Futures.await(port.call(Target.of(to), method, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
-    /// A connection to the log of a server.
-    private static final class Line implements AutoCloseable {
+    /// A connection to the Raft service of a server.
+    private static final class RaftConnection implements AutoCloseable {
         private final ManagedChannel channel;
 
-        /// @param tls null for plain text
-        private Line(Member to, @Nullable SslContext tls) {
+        /// @param tls the TLS context, or null for an unencrypted connection
+        private RaftConnection(Member to, @Nullable SslContext tls) {
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(MemberUri.of(Target.of(to)));
             channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
         }
 
-        /// Asks for a vote.
+        /// Sends a vote request.
         ///
-        /// @return empty if it is answered
+        /// @return the reason for the refusal, or an empty string if the request is answered
         private String refusal(RatisCluster cluster, Member sender, Member receiver) {
             RaftRpcRequestProto.Builder head = RaftRpcRequestProto.newBuilder()
                     .setRequestorId(RaftMembers.peerId(sender).toByteString())

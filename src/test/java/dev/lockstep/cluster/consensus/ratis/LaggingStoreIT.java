@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// A node that was away, and a leader that does not know yet where the log of that node ends.
+/// Tests a node that was offline, together with a leader that does not know yet where the log of that node ends.
 @Timeout(120)
 final class LaggingStoreIT {
     private static final int MISSED = 30;
@@ -25,9 +25,10 @@ final class LaggingStoreIT {
     @TempDir
     private Path home;
 
-    /// The leader is so busy that it answers the question of that node only after it has sent what was missing.
+    /// The leader is so busy that it answers the node's rollback check only after it has sent the missing
+    /// entries.
     @Test
-    void isNotTakenForOnePutBackToAnOlderState() throws IOException {
+    void laggingNodeIsNotMistakenForARestoredBackup() throws IOException {
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         warnings.start();
         List<Logger> logs = List.of((Logger) LoggerFactory.getLogger(ConfirmedEntries.class), (Logger)
@@ -53,7 +54,7 @@ final class LaggingStoreIT {
             cluster.port(next).serve(PeerPort.LOG_CALLS, (_, method, request) -> {
                 if (method.equals(ConfirmedEntries.LOG_END)) {
                     cluster.await(
-                            "the node has all",
+                            "the lagging node has all entries",
                             () -> cluster.state(lagging).commands().contains("later"));
                 }
                 return log.serve(method, request);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A leader answers a read when the others have confirmed, after it was asked, that it leads.
+/// Tests that a leader answers a read only after a majority has confirmed its leadership since the read began.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class LeadershipProofIT {
     @TempDir
@@ -62,13 +62,13 @@ final class LeadershipProofIT {
     }
 
     @Test
-    void oneOfTwoFollowersIsEnough() {
+    void readSucceedsIfOneOfTwoFollowersConfirmsTheLeader() {
         confirmsNothing(followers().get(0));
         assertThat(isRefused(read())).isFalse();
     }
 
     @Test
-    void readIsRefusedWhenNoFollowerConfirmsAlthoughTheLogGoesOn() {
+    void readIsRefusedWithoutConfirmationEvenIfProposalsSucceed() {
         followers().forEach(this::confirmsNothing);
         CompletableFuture<Long> proposal =
                 cluster.ended("the proposal", cluster.log(leader).propose(Bytes.utf8("goes on")));
@@ -77,7 +77,7 @@ final class LeadershipProofIT {
     }
 
     @Test
-    void readIsRefusedWhenTheOthersAreInALaterTerm() {
+    void readIsRefusedWhenTheFollowersAreInALaterTerm() {
         Bytes later = Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(0, Long.MAX_VALUE).array());
         for (Member follower : followers()) {

@@ -13,10 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The network fails without a word and comes back. Connections from before and from meanwhile stay dead.
+/// Tests recovery after the network silently drops all traffic. Connections that were opened before or during the
+/// outage stay dead.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class NetworkFailureIT {
-    /// A connection of the log, and questions to a peer that were lost one after the other.
+    /// The number of lost connections to wait for. It covers one Raft connection and several consecutive probes
+    /// of the peer.
     private static final int MANY = 4;
 
     @TempDir
@@ -43,12 +45,13 @@ final class NetworkFailureIT {
     private void cut(List<Cable> some) {
         some.forEach(Cable::cut);
         cluster.await(
-                "it was tried again and again", () -> some.stream().allMatch(cable -> cable.lostConnections() >= MANY));
+                "several connection attempts"
+                        + " were lost", () -> some.stream().allMatch(cable -> cable.lostConnections() >= MANY));
         some.forEach(Cable::repair);
     }
 
     @Test
-    void nodesThatWereAllCutOffFromEachOtherGoOn() {
+    void clusterRecoversAfterAllNodesWerePartitioned() {
         cut(cables);
         for (Member member : cluster.founders()) {
             cluster.proposeUntilCommitted(member, Bytes.utf8("after"));
@@ -56,12 +59,12 @@ final class NetworkFailureIT {
     }
 
     @Test
-    void nodeThatWasCutOffGetsWhatItLacks() {
-        // A leader needs nobody's way to it: it calls the others.
+    void partitionedNodeCatchesUpAfterReconnecting() {
+        // A follower is chosen, because a leader opens the connections itself and does not need incoming ones.
         int number = cluster.log(cluster.founders().getLast()).status().role() == RaftRole.LEADER ? 0 : 2;
         Member away = cluster.founders().get(number);
         cut(List.of(cables.get(number)));
         cluster.proposeUntilCommitted(cluster.founders().get(1), Bytes.utf8("after"));
-        cluster.await("the entry", () -> cluster.state(away).commands().contains("after"));
+        cluster.await("the reconnected node has the entry", () -> cluster.state(away).commands().contains("after"));
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes that are to be added and are not there.
+/// Tests membership changes in which a new node or the leader fails.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class NewcomersIT {
     @TempDir
@@ -62,9 +62,9 @@ final class NewcomersIT {
         return cluster.ended("the change", cluster.log(here).change(new MemberChange(member, standing)));
     }
 
-    /// It may have been killed while it joined.
+    /// A new node may be killed while it is joining.
     @Test
-    void newcomerThatIsGoneKeepsNobodyOut() throws IOException {
+    void unreachableNewNodeDoesNotBlockLaterJoins() throws IOException {
         Member gone = cluster.withNewStore(lost);
         assertThat(change(gone, Standing.LEARNER)).isCompletedExceptionally();
         Member next = cluster.withNewStore(gone);
@@ -72,14 +72,15 @@ final class NewcomersIT {
         assertThat(change(next, Standing.LEARNER)).isCompleted();
     }
 
-    /// A node that has renewed its key keeps its log, whose member list does not have the new store.
+    /// A node that has rotated its key keeps its log, and the member list in that log does not contain the new
+    /// store.
     @Test
-    void newStoreWithAnOldLogStartsNoElectionWhileItIsALearner() throws IOException {
+    void learnerWithNewStoreAndOldLogStartsNoElection() throws IOException {
         Member learner = RatisCluster.newcomer(5);
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();
         cluster.proposeUntilCommitted(here, Bytes.utf8("first"));
-        cluster.await("it learns", () -> cluster.state(learner).commands().contains("first"));
+        cluster.await("the learner has the entry", () -> cluster.state(learner).commands().contains("first"));
         cluster.stop(learner);
         assertThat(change(learner, Standing.GONE)).isCompleted();
         Member renewed = cluster.withNewStore(learner);
@@ -95,15 +96,16 @@ final class NewcomersIT {
         cluster.start(here);
         cluster.proposeUntilCommitted(here, Bytes.utf8("second"));
 
-        cluster.await("it learns", () -> cluster.state(renewed).commands().contains("second"));
+        cluster.await("the learner has the entry", () -> cluster.state(renewed).commands().contains("second"));
         assertThat(cluster.log(renewed).status().term()).isGreaterThan(term);
         assertThat(change(renewed, Standing.VOTER)).isCompleted();
-        cluster.await("it votes", () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
+        cluster.await("the learner is"
+                + " a voter", () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
     }
 
-    /// They joined one after the other, and none of them votes yet.
+    /// The learners have joined one after the other, and none of them is a voter yet.
     @Test
-    void learnersGoOnReceivingFromTheSameLeaderWhenAnotherNewcomerIsGone() throws IOException {
+    void learnersKeepReceivingEntriesAfterAnotherNodeFailsToJoin() throws IOException {
         List<Member> learners = List.of(RatisCluster.newcomer(5), RatisCluster.newcomer(6));
         for (Member learner : learners) {
             cluster.start(learner);
@@ -115,15 +117,15 @@ final class NewcomersIT {
         cluster.proposeUntilCommitted(here, Bytes.utf8("later"));
 
         cluster.await(
-                "all learners have it",
+                "all learners have the entry",
                 () -> learners.stream()
                         .allMatch(learner -> cluster.state(learner).commands().contains("later")));
         assertThat(cluster.log(here).status().term()).isEqualTo(term);
     }
 
-    /// Whoever leads next finds a list of members in which the node is a learner and a voter.
+    /// The next leader finds a member list in which the node is both a learner and a voter.
     @Test
-    void leaderMayEndWhileLearnerBecomesVoter() throws IOException {
+    void promotionCompletesAlthoughTheLeaderRestarts() throws IOException {
         Member learner = cluster.withNewStore(lost);
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();
@@ -141,20 +143,21 @@ final class NewcomersIT {
                         && cluster.log(other).members().voters().contains(learner));
     }
 
-    /// Brings the change into the leader's log, where it stays open because `other` is down.
+    /// Appends the promotion to the leader's log, where it remains uncommitted because `other` is down.
     private void beginToVote(Member learner, Member other) throws IOException {
         while (true) {
             cluster.stop(other);
             var _ = cluster.log(here).change(new MemberChange(learner, Standing.VOTER));
-            cluster.await("the change is in the log, or nobody leads any more", () -> isVoter(learner) || !leads());
+            cluster.await(
+                    "the change is in the log, or the leader has stepped down", () -> isVoter(learner) || !leads());
             if (isVoter(learner)) {
                 return;
             }
-            // Alone it leads for a second, which may be too short on a busy machine.
+            // Without a majority the leader steps down after a second, which may be too soon on a busy machine.
             cluster.start(other);
             cluster.await("there is a leader", () -> cluster.log(here).status().hasQuorum());
-            // A transfer may fail, or the other one be elected in the meantime.
-            cluster.await("it leads again", () -> {
+            // The transfer is retried, because it may fail, or the other node may be elected in the meantime.
+            cluster.await("the original leader is the leader again", () -> {
                 if (!leads()) {
                     var _ = cluster.ended("the transfer", cluster.log(other).transferLeadership(here));
                 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/// A learner becomes a voter while its election thread wakes up.
+/// Tests the race in which a learner becomes a voter just as its election thread wakes up.
 @Timeout(120)
 final class PromotionIT {
     private static final long POLL_NANOS = 1_000_000;
@@ -28,8 +28,8 @@ final class PromotionIT {
     @TempDir
     private Path home;
 
-    /// Ratis logs the new list of members while it holds the lock of the division. This filter keeps it there until
-    /// the election thread waits for that lock.
+    /// Ratis logs the new member list while it holds the lock of the division. This log filter blocks Ratis at
+    /// that point until the election thread is waiting for the same lock.
     private record UntilElectionThreadWaits(RaftServer.Division division) {
         private TurboFilter filter() {
             return new TurboFilter() {
@@ -59,7 +59,7 @@ final class PromotionIT {
     }
 
     @Test
-    void learnerReceivesEntriesOnceItVotes() throws IOException {
+    void learnerKeepsReceivingEntriesAfterPromotionToVoter() throws IOException {
         LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             Member first = cluster.founders().getFirst();
@@ -71,7 +71,7 @@ final class PromotionIT {
             cluster.start(newcomer);
             change(cluster, newcomer, Standing.LEARNER);
             cluster.proposeUntilCommitted(first, Bytes.utf8("second"));
-            cluster.await("it learns", () -> cluster.state(newcomer).commands().contains("second"));
+            cluster.await("the learner has the entry", () -> cluster.state(newcomer).commands().contains("second"));
             logs.addTurboFilter(
                     new UntilElectionThreadWaits(((RatisConsensus) cluster.log(newcomer)).division).filter());
 
@@ -79,7 +79,7 @@ final class PromotionIT {
 
             cluster.proposeUntilCommitted(first, Bytes.utf8("third"));
             cluster.await(
-                    "it receives", () -> cluster.state(newcomer).commands().contains("third"));
+                    "the new voter has the entry", () -> cluster.state(newcomer).commands().contains("third"));
         } finally {
             logs.resetTurboFilterList();
         }
@@ -87,7 +87,7 @@ final class PromotionIT {
 
     private static void change(RatisCluster cluster, Member newcomer, Standing standing) {
         cluster.await(
-                "it is a " + standing,
+                "the newcomer is a " + standing,
                 () -> !cluster.ended(
                                 "the change",
                                 cluster.log(cluster.founders().getFirst()).change(new MemberChange(newcomer, standing)))

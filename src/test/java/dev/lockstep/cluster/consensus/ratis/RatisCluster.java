@@ -31,7 +31,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/// Real servers in this process, on free ports of the loopback address, each with a directory of its own.
+/// A test cluster of real Ratis servers in this process. Each server has its own directory and a free port on the
+/// loopback address.
 public final class RatisCluster extends LogCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FIRST_ELECTION = Duration.ofSeconds(10);
@@ -55,9 +56,10 @@ public final class RatisCluster extends LogCluster {
         this.told = founders;
     }
 
-    /// Five founders. All of them are told that the third is where the second is.
+    /// Creates five founders, all of which are configured with the second founder's address for the third
+    /// founder.
     ///
-    /// @param keys of the founders; none if they do not prove who they are
+    /// @param keys the keys of the founders, or an empty list for a cluster without authentication
     RatisCluster(Path home, List<NodeKey> keys) throws IOException {
         this.home = home;
         this.snapshotTriggerEntries = 1000;
@@ -68,7 +70,8 @@ public final class RatisCluster extends LogCluster {
         keys.forEach(key -> this.keys.put(key.store(), key));
     }
 
-    /// The founders reach each other through these, in their order. To be called before they start.
+    /// Routes all connections to each founder through a [Cable], and returns the cables in the order of the
+    /// founders. Call this method before the founders start.
     public List<Cable> layCables() throws IOException {
         told = new ArrayList<>();
         for (Member founder : founders) {
@@ -96,7 +99,7 @@ public final class RatisCluster extends LogCluster {
         return founders;
     }
 
-    /// A node that is no member yet, and not running.
+    /// Returns a node that is not a member yet and is not running.
     public static Member newcomer(int number) throws IOException {
         return new Member(
                 new NodeId("node" + number),
@@ -104,7 +107,7 @@ public final class RatisCluster extends LogCluster {
                 members(1, List.of()).getFirst().address());
     }
 
-    /// The one that leads; throws if none does.
+    /// Returns the current leader, and throws if there is none.
     public Member leader() {
         return founders.stream()
                 .filter(member -> log(member).status().role() == RaftRole.LEADER)
@@ -138,13 +141,13 @@ public final class RatisCluster extends LogCluster {
                 () -> !ended("the proposal", log(member).propose(command)).isCompletedExceptionally());
     }
 
-    /// For the nodes started from now on.
+    /// Sets the minimum election timeout for the nodes that are started after this call.
     void beSilentFor(Duration silence) {
         silenceMillis = (int) silence.toMillis();
     }
 
-    /// Starts the founders, and again if their first election has no winner: after [#beSilentFor] the second one
-    /// would come too late.
+    /// Starts the founders, and restarts them if their first election has no winner. With the long timeout from
+    /// [#beSilentFor], a second election would come too late.
     void startUntilOneLeads() throws IOException {
         while (true) {
             for (Member member : founders) {
@@ -164,16 +167,16 @@ public final class RatisCluster extends LogCluster {
         }
     }
 
-    /// Returns when all founders have applied it.
+    /// Proposes a command, and returns when all founders have applied it.
     public void proposeToAll(String command) {
         proposeUntilCommitted(founders.getFirst(), Bytes.utf8(command));
         await(
-                "all have applied " + command,
+                "all founders have applied " + command,
                 () -> founders.stream()
                         .allMatch(member -> state(member).commands().contains(command)));
     }
 
-    /// Where the node keeps its log.
+    /// Returns the directory in which the node stores its log.
     public Path directory(Member member) {
         return home.resolve(member.store().value()).resolve(group.toString());
     }

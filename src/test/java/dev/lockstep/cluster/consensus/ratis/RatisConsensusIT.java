@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Execution(ExecutionMode.CONCURRENT) // servers wait more than they work
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait, so they can run in parallel.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class RatisConsensusIT extends ConsensusContractTest {
     @Override

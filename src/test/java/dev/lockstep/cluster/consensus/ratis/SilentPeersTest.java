@@ -20,7 +20,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
-/// When the log is given a new connection to a peer. The test answers the questions.
+/// Tests when the Raft connection to a peer is replaced. The test itself answers the probes.
 final class SilentPeersTest {
     private static final RaftPeer PEER = RaftMembers.peer(
             new Member(new NodeId("node2"), new StoreId("0000000000000002"), Address.parse("127.0.0.1:8002")));
@@ -52,7 +52,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void peerThatComesBackIsConnectedAnewOnce() {
+    void returningPeerIsReconnectedExactlyOnce() {
         unanswered();
         unanswered();
         assertThat(reconnected).isEmpty();
@@ -64,7 +64,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void peerThatWasSlowOnceKeepsItsConnection() {
+    void singleUnansweredProbeDoesNotReplaceTheConnection() {
         for (int i = 0; i < 100; i++) {
             unanswered();
             answered();
@@ -73,7 +73,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void connectionThatAloneIsDeadIsReplaced() {
+    void deadRaftConnectionIsReplacedAlthoughProbesSucceed() {
         for (int i = 0; i < 29; i++) {
             answered();
         }
@@ -83,7 +83,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void nobodyIsAskedTwiceAtOnceNorWhileTheLogHearsIt() {
+    void peerIsNotProbedTwiceConcurrentlyOrWhileItResponds() {
         peers.ask();
         peers.ask();
         assertThat(questions).hasSize(1);

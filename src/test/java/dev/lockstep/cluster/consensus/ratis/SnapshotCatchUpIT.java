@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Members and newcomers that catch up by a snapshot.
+/// Tests members and new nodes that catch up by installing a snapshot.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@SuppressWarnings("NullAway.Init") // each test starts the cluster that it needs
+@SuppressWarnings("NullAway.Init") // Each test starts the cluster that it needs.
 final class SnapshotCatchUpIT {
     private static final int SNAPSHOT_ENTRIES = 20;
     private static final int SLOW_BYTES_PER_SECOND = 100_000;
 
-    /// Fills several segments of the log between two snapshots.
+    /// A command that is large enough to fill several log segments between two snapshots.
     private static final Bytes COMMAND = Bytes.utf8("x".repeat(1000));
 
     @TempDir
@@ -98,12 +98,12 @@ final class SnapshotCatchUpIT {
         }
     }
 
-    /// All ask at once, and again until they are members.
+    /// Starts the nodes, which all request to join simultaneously and retry until they are members.
     private void join(List<Member> newcomers) throws IOException {
         for (Member newcomer : newcomers) {
             cluster.start(newcomer);
         }
-        cluster.await("all have joined", () -> {
+        cluster.await("all newcomers have joined", () -> {
             cluster.awaitEnded(
                     "the changes",
                     newcomers.stream()
@@ -117,7 +117,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void slowTransferIsNotOvertakenByNewerSnapshots() throws IOException {
+    void newerSnapshotsDoNotForceASecondTransferToASlowFollower() throws IOException {
         beginSlowTransfer();
 
         proposeUntilSnapshots(3);
@@ -133,7 +133,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void brokenTransferIsRepeatedAndLeavesNoFiles() throws IOException {
+    void interruptedTransferIsRetriedAndLeavesNoTemporaryFiles() throws IOException {
         beginSlowTransfer();
 
         toFollower.reset();
@@ -172,13 +172,13 @@ final class SnapshotCatchUpIT {
 
     private void awaitCaughtUp(Member member) {
         long index = cluster.state(leader).appliedIndex();
-        cluster.await("it has caught up", () -> cluster.state(member).appliedIndex() >= index);
+        cluster.await("the member has caught up", () -> cluster.state(member).appliedIndex() >= index);
         assertThat(cluster.state(member).tape()).isEqualTo(cluster.state(leader).tape());
     }
 
-    /// While Ratis replaces the list of members, it falls back to an earlier one, and an election would use that.
+    /// While Ratis replaces its member list, it falls back to an earlier list, which an election would then use.
     @Test
-    void snapshotWithTheSameMembersDoesNotReplaceTheirList() throws IOException {
+    void snapshotWithUnchangedMembersDoesNotReplaceTheMemberList() throws IOException {
         beginSlowTransfer();
         RaftServer.Division division = ((RatisConsensus) cluster.log(follower)).division;
         RaftConfiguration before = division.getRaftConf();

@@ -14,18 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nobody would notice within the time of these tests that heartbeats are missing.
+/// Tests early elections. The election timeout is so long that missing heartbeats cannot trigger an election
+/// during these tests.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class SuccessionIT {
     @TempDir
     private Path directory;
 
     @Test
-    void aProposalThatFindsTheLeadersProcessEndedBringsTheNextLeader() throws IOException {
+    void proposalTriggersAnElectionIfTheLeaderProcessHasExited() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.beSilentFor(Duration.ofMinutes(10));
             cluster.startUntilOneLeads();
-            // Only a node whose log is as long as the other's can be elected.
+            // All nodes need this entry, because only a node with an up-to-date log can be elected.
             cluster.proposeToAll("first");
 
             List<Member> others = cluster.founders().stream()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The log over a line on which one entry takes longer than the usual deadlines.
+/// Tests the log on a link that is so slow that one entry takes longer than the usual timeouts.
 final class ThinLineIT {
     private static final int BYTES_PER_SECOND = 40_000;
     private static final int COMMAND_BYTES = 256 << 10;
@@ -33,7 +33,8 @@ final class ThinLineIT {
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);
         cables = cluster.layCables();
-        // Heartbeats overtake a slow entry, and a busy machine causes no election.
+        // With this long election timeout, heartbeats overtake a slow entry in time, and a busy machine causes no
+        // election.
         cluster.beSilentFor(Duration.ofSeconds(5));
         cluster.startUntilOneLeads();
         cluster.proposeToAll("first");
@@ -59,13 +60,14 @@ final class ThinLineIT {
         return Bytes.wrap(bytes);
     }
 
-    /// @return the bytes that have crossed the cable until the follower had applied the command
+    /// @return the number of bytes that crossed the cable until the follower had applied the command
     private long carried(Cable cable, Member proposer, Bytes command) {
         long before = cable.carriedBytes();
         long index = cluster.ended("the proposal", cluster.log(proposer).propose(command))
                 .join();
-        cluster.await("the follower has it", () -> cluster.state(follower).appliedIndex() >= index);
-        // This entry arrives behind any repetition.
+        cluster.await("the follower has applied the command", () -> cluster.state(follower).appliedIndex() >= index);
+        // This entry arrives after any retransmission of the command, so retransmissions are included in the
+        // count.
         cluster.proposeToAll("after " + index);
         assertThat(cluster.state(follower).tape())
                 .isEqualTo(cluster.state(leader).tape());
@@ -73,21 +75,21 @@ final class ThinLineIT {
     }
 
     @Test
-    void slowEntryIsSentOnce() {
+    void entryIsSentOnlyOnceOverASlowLink() {
         cableTo(follower).limit(BYTES_PER_SECOND);
 
         assertThat(carried(cableTo(follower), leader, noise())).isLessThan(COMMAND_BYTES * 3L / 2);
     }
 
     @Test
-    void slowProposalDoesNotFail() {
+    void proposalDoesNotTimeOutOnASlowLink() {
         cableTo(leader).limit(BYTES_PER_SECOND);
 
         assertThat(carried(cableTo(leader), follower, noise())).isLessThan(COMMAND_BYTES * 3L / 2);
     }
 
     @Test
-    void textTravelsCompressedBothWaysAndIsStoredAsItWas() {
+    void textIsCompressedInBothDirectionsAndStoredUnchanged() {
         makeFar(leader, follower);
         makeFar(follower, leader);
         Bytes text = Bytes.utf8("a line of a log\n".repeat(COMMAND_BYTES / 16));
@@ -97,15 +99,16 @@ final class ThinLineIT {
     }
 
     @Test
-    void farFollowerWaitsLongerForItsLeader() {
+    void highLatencyFollowerUsesALongerElectionTimeout() {
         DivisionProperties timeouts = ((RatisConsensus) cluster.log(follower)).division.properties();
         int usualMillis = timeouts.minRpcTimeoutMs();
 
         makeFar(follower, leader);
-        cluster.await("it waits longer", () -> timeouts.minRpcTimeoutMs() > usualMillis + 1000);
+        cluster.await("the election timeout has increased", () -> timeouts.minRpcTimeoutMs() > usualMillis + 1000);
 
         cluster.port(follower).lines().to(leader.node()).measured(Duration.ZERO);
-        cluster.await("it waits as before", () -> timeouts.maxRpcTimeoutMs() == 2 * usualMillis);
+        cluster.await(
+                "the election timeout is back to its usual value", () -> timeouts.maxRpcTimeoutMs() == 2 * usualMillis);
     }
 
     private void makeFar(Member from, Member to) {

@@ -15,7 +15,7 @@ final class CompressionTest {
     private final byte[] text = "GET /shop/item HTTP/1.1 200\n".repeat(1000).getBytes(StandardCharsets.UTF_8);
 
     @Test
-    void textShrinksAndReturns() throws IOException {
+    void textIsCompressedAndDecompressedUnchanged() throws IOException {
         byte[] compressed = Compression.compress(text);
 
         assertThat(compressed.length).isLessThan(text.length / 10);
@@ -24,7 +24,7 @@ final class CompressionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100_000})
-    void randomBytesGrowByOne(int size) throws IOException {
+    void incompressibleDataGrowsByOnlyOneByte(int size) throws IOException {
         byte[] noise = new byte[size];
         new Random(1).nextBytes(noise);
 
@@ -35,7 +35,7 @@ final class CompressionTest {
     }
 
     @Test
-    void messageThatIsTooLargeOrCutShortIsRefused() {
+    void oversizedOrTruncatedMessageIsRefused() {
         byte[] compressed = Compression.compress(text);
 
         assertThatIOException().isThrownBy(() -> Compression.expand(compressed, text.length - 1));

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FrameTest {
-    /// The sizes are those at which a length takes one more byte.
+    /// The sizes lie at the boundaries where a varint length needs one more byte.
     @ParameterizedTest
     @ValueSource(ints = {1, 127, 128, 16_383, 16_384, 2_097_152})
-    void piecesAreTheBytesThatProtobufWrites(int size) throws IOException {
+    void frameEncodesTheSameBytesAsProtobuf(int size) throws IOException {
         byte[] command = new byte[size];
         new Random(size).nextBytes(command);
         Wire.NumberedProposal proposal =

@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.SynchronizationContext;
 import org.junit.jupiter.api.Test;
 
-/// How members are found whose addresses are names. The threads of gRPC never wait for a name server: what looks up is
-/// run by the test.
+/// Tests how the host names of members are resolved. The gRPC threads must never wait for a DNS server, so the
+/// test runs the queued lookups itself.
 final class MemberUriTest {
     private static final StoreId STORE = new StoreId("0123456789abcdef0123456789abcdef");
     private static final Address NAMED = Address.parse("server2:8001");
@@ -99,7 +99,7 @@ final class MemberUriTest {
     }
 
     @Test
-    void lastAddressIsKeptWhileNobodyAnswers() {
+    void lastAddressIsUsedWhileTheNameServerDoesNotAnswer() {
         start();
         runLookUps();
         isSilent = true;
@@ -122,7 +122,7 @@ final class MemberUriTest {
     }
 
     @Test
-    void memberThatHasMovedIsNotLookedForWhereItWas() {
+    void oldAddressIsNotUsedAfterAMemberMoves() {
         start();
         book.put(STORE, new AddressBook.Line(Address.parse("server5:8005"), 1));
         runLookUps();

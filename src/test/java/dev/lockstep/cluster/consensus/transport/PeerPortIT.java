@@ -19,11 +19,12 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 
-/// What a node learns when it calls another one.
+/// Tests the results and errors that a node gets when it calls another node.
 final class PeerPortIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// Nodes of a cluster start one after the other: the first has called the others in vain, and calls again.
+    /// The nodes of a cluster start one after the other, so the first node's early calls fail, and it calls
+    /// again.
     @Test
     void nodeIsReachedAsSoonAsItListens() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
@@ -37,7 +38,8 @@ final class PeerPortIT {
                     .hasMessage(late.address() + ": Connection refused");
 
             called.listen();
-            // One more call may fail with the first; gRPC by itself would refuse all calls for a second.
+            // One more call may fail together with the first call. By default, gRPC would fail all calls for a
+            // whole second.
             try {
                 assertThat(ask(caller, late)).isEqualTo(Bytes.utf8("hello"));
             } catch (IOException withTheFirst) {
@@ -47,7 +49,7 @@ final class PeerPortIT {
     }
 
     @Test
-    void silentNodeIsReportedInPlainWords() throws Exception {
+    void unresponsiveNodeProducesAReadableTimeoutError() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         CountDownLatch end = new CountDownLatch(1);
         try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
@@ -71,7 +73,7 @@ final class PeerPortIT {
         }
     }
 
-    /// One that joins listens, stops, and starts as a node on the same port.
+    /// A joining node listens on the port, closes it, and then starts as a member on the same port.
     @Test
     void portIsFreeOnceItIsClosed() throws Exception {
         Member self = RatisCluster.members(1, List.of()).getFirst();
@@ -86,7 +88,7 @@ final class PeerPortIT {
     }
 
     @Test
-    void buildsThatCannotWorkTogetherSayWhichOneIsToBeUpgraded() throws Exception {
+    void incompatibleVersionsReportWhichNodeToUpgrade() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         Member older = members.getFirst();
         Member newer = members.getLast();
@@ -106,9 +108,9 @@ final class PeerPortIT {
         }
     }
 
-    /// The first release has no such header.
+    /// The first release does not send the version header.
     @Test
-    void callerThatTellsNoBuildIsServed() {
+    void missingVersionHeaderIsTolerated() {
         assertThat(PeerBuild.of(new Metadata())).isNull();
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Connections of their own on the port of the calls.
+/// Tests the raw byte streams that share a port with the gRPC calls.
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class PeerStreamsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -60,7 +60,7 @@ final class PeerStreamsIT {
     }
 
     @Test
-    void whoIsNoMemberAnyMoreGetsNothingMore() throws Exception {
+    void removedMemberReceivesNoMoreDataOnAnOpenStream() throws Exception {
         List<NodeKey> keys = MadeKeys.in(home, 2);
         List<Member> members = RatisCluster.members(2, keys);
         AtomicBoolean isMember = new AtomicBoolean(true);
@@ -86,13 +86,14 @@ final class PeerStreamsIT {
                     members.get(2).store(),
                     members.get(1).address());
             assertThatThrownBy(() -> here.streams().open(Target.of(elsewhere)))
-                    .hasStackTraceContaining("it answers at the address of the one with key " + elsewhere.store());
+                    .hasStackTraceContaining("the wrong node answers at the address of the node with key "
+                            + elsewhere.store());
         }
     }
 
-    /// Whoever tries the port with other protocols finds gRPC, which ends that.
+    /// A connection that uses another protocol is passed to gRPC, which closes it.
     @Test
-    void otherBytesDisturbNobody() throws Exception {
+    void junkOrIdleConnectionsDoNotDisturbCalls() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         try (PeerPort here = port(members.get(0), null);
                 PeerPort _ = port(members.get(1), null)) {
@@ -116,7 +117,7 @@ final class PeerStreamsIT {
         return port;
     }
 
-    /// Gives back what comes, each with its length before it.
+    /// Echoes each length-prefixed message, without the length.
     private static void answer(Stream stream) throws IOException {
         while (true) {
             ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);

@@ -38,12 +38,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Streams with the engines of BoringSSL and with those of the JDK, which older builds use.
+/// Tests streams with the TLS engines of BoringSSL, and with the JDK engines that older versions use.
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class StreamEnginesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// Around the size of a TLS record and of the buffers.
+    /// Message sizes around the size of a TLS record and around the sizes of the buffers.
     private static final int[] SIZES = {1, 16_383, 16_384, 16_385, 16_500, 33_000, 270_000, 1 << 20};
 
     @TempDir
@@ -121,7 +121,7 @@ final class StreamEnginesIT {
 
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-    void eachEngineWorksWithEachOther(boolean isCallingNative, boolean isCalledNative) throws Exception {
+    void boringSslAndJdkEnginesInteroperate(boolean isCallingNative, boolean isCalledNative) throws Exception {
         StreamEngines here = engines(0, isCallingNative);
         StreamEngines there = engines(1, isCalledNative);
         for (int i = 0; i < 2; i++) {
@@ -185,7 +185,7 @@ final class StreamEnginesIT {
     }
 
     @Test
-    void furtherStreamsHaveSmallBuffers() throws Exception {
+    void streamsBeyondTheLimitGetSmallBuffers() throws Exception {
         StreamEngines engines = engines(1, true);
         Tls first = engines.called();
         for (int i = 1; i < StreamEngines.LARGE_STREAMS_MAX; i++) {

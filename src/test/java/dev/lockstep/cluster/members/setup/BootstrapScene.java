@@ -29,15 +29,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Machines that run a real [Bootstrap] on real directories. Only one runs at a time, and only up to the next request
-/// or answer, so the test chooses every order of events. A member admits others while a majority of its founders runs.
+/// Simulates machines that run a real [Bootstrap] on real directories. Only one machine runs at a time, and only
+/// until its next request or answer, so the test controls the order of all events. A member admits other machines
+/// while a majority of the founders is running.
 final class BootstrapScene implements AutoCloseable {
     final List<Machine> machines = new ArrayList<>();
     private final Path home;
     private final Semaphore paused = new Semaphore(0);
     private int disks;
 
-    /// @param listed how many of the machines are in the list
+    /// @param listed the number of machines that are in the `--with` list
     BootstrapScene(Path home, int count, int listed) throws Exception {
         this.home = Files.createDirectories(home);
         Path secret = Files.writeString(home.resolve("secret"), "s".repeat(Secret.LENGTH_MIN));
@@ -52,7 +53,7 @@ final class BootstrapScene implements AutoCloseable {
         return new Address("10.0.0." + (number + 1), OwnAddress.PORT);
     }
 
-    /// Those of which a machine is a member.
+    /// Returns the ids of all clusters that have at least one machine as a member.
     Set<UUID> clusters() {
         return machines.stream()
                 .flatMap(machine -> machine.store.identity().stream())
@@ -60,7 +61,7 @@ final class BootstrapScene implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /// Gives all machines equal turns.
+    /// Runs one step of every machine in each round.
     void run(int rounds) throws InterruptedException {
         for (int round = 0; round < rounds; round++) {
             for (Machine machine : machines) {
@@ -84,9 +85,9 @@ final class BootstrapScene implements AutoCloseable {
         Bootstrap.Listed listed;
         NodeId name;
         Optional<UUID> markedFor = Optional.empty();
-        /// The last reason to wait, or to end.
+        /// The most recent reason that the machine gave for waiting or for refusing to start.
         String told = "";
-        /// Whether it has received an answer from a member, and not yet acted on it.
+        /// Whether the machine has received an answer from a member and has not acted on that answer yet.
         boolean hasHeardMember;
 
         private final Address address;
@@ -122,7 +123,7 @@ final class BootstrapScene implements AutoCloseable {
             return store.identity().isPresent();
         }
 
-        /// Starts the process if none runs.
+        /// Runs the machine until its next request or answer. Starts the simulated process if it is not running.
         void step() throws InterruptedException {
             if (thread == null) {
                 SecretCalls calls = new SecretCalls(store.id(), secret, this);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class BootstrapTest {
-    /// Enough for several attempts of each machine.
+    /// The number of rounds to run, which is enough for several attempts by each machine.
     private static final int ROUNDS = 150;
 
     @TempDir
@@ -30,17 +30,17 @@ final class BootstrapTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void fiveMachinesFormOneClusterDespiteCutsKillsAndALostDisk(int seed) throws Exception {
+    void fiveMachinesFormOneClusterDespitePartitionsKillsAndALostDisk(int seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         try (BootstrapScene scene = new BootstrapScene(home, 5, 3 + random.nextInt(3))) {
             boolean mayLoseDisk = true;
             for (int burst = 0; burst < 150; burst++) {
                 Machine machine = scene.machines.get(random.nextInt(5));
-                int trouble = random.nextInt(100);
-                machine.isCutOff = trouble < 5;
-                if (trouble >= 95) {
+                int fault = random.nextInt(100);
+                machine.isCutOff = fault < 5;
+                if (fault >= 95) {
                     machine.kill();
-                } else if (mayLoseDisk && (trouble == 94 || (machine.isMember() && trouble > 60))) {
+                } else if (mayLoseDisk && (fault == 94 || (machine.isMember() && fault > 60))) {
                     machine.loseDisk();
                     mayLoseDisk = false;
                 }
@@ -56,7 +56,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void answerOfAFounderThatHasLostItsDiskSinceFoundsNothing() throws Exception {
+    void staleAnswerFromWipedFounderDoesNotCreateASecondCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine first = scene.machines.get(0);
             Machine second = scene.machines.get(1);
@@ -73,7 +73,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void twoNewDisksBesideAMemberThatIsCutOffFoundNothing() throws Exception {
+    void twoWipedMachinesDoNotFoundAClusterWhileAMemberIsPartitioned() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.run(ROUNDS);
             scene.machines.get(0).loseDisk();
@@ -86,7 +86,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void listedMachineThatIsNoFounderHasToAnswerToo() throws Exception {
+    void foundingWaitsForListedMachinesThatAreNotFounders() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 4, 4)) {
             scene.machines.getLast().isCutOff = true;
             assertWaiting(scene, "10.0.0.4:8001");
@@ -94,10 +94,10 @@ final class BootstrapTest {
     }
 
     @Test
-    void folderThatHasBelongedToAClusterPreventsFounding() throws Exception {
+    void folderFromAnEarlierClusterPreventsFounding() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().markedFor = Optional.of(new UUID(1, 2));
-            assertWaiting(scene, "the folder of web3 has belonged to a cluster");
+            assertWaiting(scene, "the folder of web3 previously belonged to a cluster");
         }
     }
 
@@ -113,7 +113,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void anotherSecretIsRefused() throws Exception {
+    void machineWithADifferentSecretIsRefused() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().secret = new Secret(Files.writeString(home.resolve("other"), "o".repeat(32)));
             assertWaiting(scene, "no secret in common");
@@ -121,7 +121,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void foundersNeedTheSameList() throws Exception {
+    void foundersNeedTheSameListOfMachines() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed("another list", last.listed.addresses());
@@ -130,7 +130,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void machinesThatOnlyJoinFoundNothing() throws Exception {
+    void joinOnlyMachinesDoNotFoundACluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Bootstrap.Listed usual = scene.machines.getFirst().listed;
             Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true);
@@ -140,7 +140,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void foundersDoNotCountOnAMachineThatOnlyJoins() throws Exception {
+    void joinOnlyMachineIsNotUsedAsAFounder() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);

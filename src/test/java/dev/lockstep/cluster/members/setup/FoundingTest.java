@@ -25,7 +25,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Founding ends in one cluster or waits, whatever is killed, wiped or mixed up.
+/// Tests that founding either produces exactly one cluster or waits, no matter which nodes are killed, wiped or
+/// misconfigured.
 final class FoundingTest {
     private static final List<String> ALL = List.of("node1", "node2", "node3");
     private static final int RANDOM_RUNS = 60;
@@ -68,7 +69,7 @@ final class FoundingTest {
     // --- kills ---
 
     @Test
-    void killAtAnyPointEndsInOneClusterOfAll() throws Exception {
+    void allNodesFormOneClusterAfterAKillAtAnyPoint() throws Exception {
         int kill = 0;
         FoundingScene scene;
         do {
@@ -78,11 +79,11 @@ final class FoundingTest {
             assertThat(scene.runAll(ALL)).as("killed at event %d", kill).isTrue();
             assertOneCluster(scene, ALL);
         } while (scene.events() >= kill);
-        assertThat(kill).as("events tried").isGreaterThan(70);
+        assertThat(kill).as("number of kill points tested").isGreaterThan(70);
     }
 
     @Test
-    void manyKillsInAnyOrderOfStartsEndInOneClusterOfAll() throws Exception {
+    void allNodesFormOneClusterDespiteManyKillsInAnyStartOrder() throws Exception {
         for (int seed = 1; seed <= RANDOM_RUNS; seed++) {
             Random random = new Random(seed);
             FoundingScene scene = scene(3);
@@ -96,9 +97,9 @@ final class FoundingTest {
         }
     }
 
-    /// Whatever a wiped node is told, the others never get a second cluster beside theirs.
+    /// Whatever answers a wiped node receives, no second cluster may form next to the existing one.
     @Test
-    void killsAndWipesNeverMakeTwoClusters() throws Exception {
+    void killsAndWipesNeverCreateTwoClusters() throws Exception {
         for (int seed = 1; seed <= RANDOM_RUNS; seed++) {
             Random random = new Random(seed);
             FoundingScene scene = scene(3);
@@ -133,9 +134,9 @@ final class FoundingTest {
         }
     }
 
-    /// A record that names the lost store is followed by one that names the new one.
+    /// The founding record that names the lost store is replaced by a record that names the new store.
     @Test
-    void nodeWipedDuringFoundingDoesNotStopIt() throws Exception {
+    void foundingCompletesAlthoughANodeIsWiped() throws Exception {
         int kill = 0;
         FoundingScene scene;
         do {
@@ -159,7 +160,7 @@ final class FoundingTest {
     // --- waiting ---
 
     @Test
-    void nodeWaitsForAllAndSaysForWhom() throws Exception {
+    void nodeWaitsForAllPeersAndNamesTheMissingPeers() throws Exception {
         FoundingScene scene = scene(3);
         scene.step("node3");
         scene.step("node1");
@@ -172,14 +173,14 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeThatListsItselfAloneFoundsClusterOfOne() throws Exception {
+    void nodeThatListsOnlyItselfFoundsASingleNodeCluster() throws Exception {
         FoundingScene scene = scene(1);
         assertThat(scene.runAll(List.of("node1"))).isTrue();
         assertOneCluster(scene, List.of("node1"));
     }
 
     @Test
-    void nodesWithDifferentPeerListsWaitAndSaySo() throws Exception {
+    void nodesWithDifferentPeerListsWaitAndReportTheMismatch() throws Exception {
         FoundingScene scene = scene(3);
         NodeConfig second = scene.config("node2");
         SortedMap<NodeId, Address> fewer = new TreeMap<>(second.peers().addresses());
@@ -196,9 +197,9 @@ final class FoundingTest {
         assertOneCluster(scene, ALL);
     }
 
-    /// A user's files say nothing of clusters.
+    /// Existing user files do not mean that a folder belongs to a cluster.
     @Test
-    void foldersWithFilesAreBlank() throws Exception {
+    void existingFilesDoNotPreventFounding() throws Exception {
         FoundingScene scene = scene(3);
         Files.createDirectories(scene.config("node2").folder());
         Files.writeString(scene.config("node2").folder().resolve("f"), "mine");
@@ -206,7 +207,7 @@ final class FoundingTest {
         assertThat(scene.config("node2").folder().resolve("f")).hasContent("mine");
     }
 
-    // --- what was lost ---
+    // --- lost state ---
 
     @Test
     void memberRestartsWithoutAnyPeer() throws Exception {
@@ -238,7 +239,7 @@ final class FoundingTest {
     }
 
     @Test
-    void wipedStateAndFolderAreRefusedToo() throws Exception {
+    void nodeWithWipedStateAndFolderIsRefused() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node1");
         scene.wipeFolder("node1");
@@ -246,7 +247,7 @@ final class FoundingTest {
     }
 
     @Test
-    void wipedStateWithMarkerWaitsWhileNoPeerAnswers() throws Exception {
+    void nodeWithWipedStateAndMarkedFolderWaitsWhileNoPeerAnswers() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node1");
         scene.kill("node2");
@@ -263,9 +264,9 @@ final class FoundingTest {
         assertThat(scene.refusal("node1")).contains("lockstep members replace node1");
     }
 
-    /// A member that has just started must not be taken for a blank one.
+    /// A member that has only just started must not be mistaken for a node without a cluster.
     @Test
-    void twoWipedNodesFoundNothingWithThirdThatStarts() throws Exception {
+    void twoWipedNodesDoNotFoundAClusterWithAStartingMember() throws Exception {
         FoundingScene scene = founded();
         UUID cluster = scene.clusters().iterator().next();
         ALL.forEach(scene::kill);
@@ -287,9 +288,9 @@ final class FoundingTest {
         assertThat(scene.clusters()).containsExactly(cluster);
     }
 
-    /// It has no founding record of its own that it could hold against a new one.
+    /// A member that joined later has no founding record that could conflict with a new record.
     @Test
-    void wipedFoundersFoundNothingWithMemberThatJoinedLater() throws Exception {
+    void wipedFoundersDoNotFoundAClusterWithAMemberThatJoinedLater() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -319,7 +320,7 @@ final class FoundingTest {
     }
 
     @Test
-    void markersOfLostStatesFoundNoNewCluster() throws Exception {
+    void folderMarkersPreventANewClusterAfterAllStateIsLost() throws Exception {
         FoundingScene scene = founded();
         for (String node : ALL) {
             scene.wipeState(node);
@@ -338,7 +339,7 @@ final class FoundingTest {
     }
 
     @Test
-    void markedFolderStopsTheFoundingOfTheOthers() throws Exception {
+    void markedFolderPreventsOtherNodesFromFoundingACluster() throws Exception {
         FoundingScene scene = founded();
         FolderMarker marker = scene.marker("node3").orElseThrow();
         for (String node : ALL) {
@@ -357,7 +358,7 @@ final class FoundingTest {
     // --- the wrong folder or state ---
 
     @Test
-    void folderWithoutItsMarkerIsRefusedWithTheCommandThatBringsItBack() throws Exception {
+    void missingMarkerErrorShowsTheCommandThatRestoresTheMarker() throws Exception {
         FoundingScene scene = founded();
         scene.wipeFolder("node2");
         String line = scene.refusal("node2");
@@ -370,7 +371,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderWithOtherFilesButNoMarkerIsRefusedToo() throws Exception {
+    void folderWithFilesButNoMarkerIsRefused() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node2");
         scene.unmark("node2");
@@ -388,7 +389,7 @@ final class FoundingTest {
         scene.wipeState("node2");
         scene.configure(
                 "node2", new NodeConfig(second.node(), first.folder(), second.state(), second.peers(), second.http()));
-        assertThat(scene.refusal("node2")).contains("is that of node1", "correct --id or --folder");
+        assertThat(scene.refusal("node2")).contains("belongs to node1", "correct --id or --folder");
         assertThat(scene.marker("node1")).map(FolderMarker::node).contains(new NodeId("node1"));
     }
 
@@ -400,7 +401,7 @@ final class FoundingTest {
         Path state = scene.config("node1").state();
         scene.configure(
                 "node2", new NodeConfig(second.node(), temp.resolve("empty"), state, second.peers(), second.http()));
-        assertThat(scene.refusal("node2")).contains("is that of node1, not of node2", "correct --id or --state");
+        assertThat(scene.refusal("node2")).contains("belongs to node1, not to node2", "correct --id or --state");
     }
 
     @Test
@@ -415,7 +416,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderOfAnotherClusterIsNotTakenByTheRunningOne() throws Exception {
+    void runningClusterRefusesAFolderOfAnotherCluster() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");
@@ -450,13 +451,13 @@ final class FoundingTest {
         assertThat(scene.step("node1")).isTrue();
         NodeConfig mine = scene.config("node1");
         scene.configure("node1", new NodeConfig(mine.node(), mine.folder(), old, mine.peers(), mine.http()));
-        assertThat(scene.refusal("node1")).contains("used with last", "correct --state or --folder");
+        assertThat(scene.refusal("node1")).contains("last used with", "correct --state or --folder");
         Files.copy(FolderMarker.copy(old), mine.folder().resolve(FolderMarker.NAME));
         assertThat(scene.refusal("node1")).contains("was replaced", "empty state directory");
     }
 
     @Test
-    void nodeThatIsNoMemberIsRefused() throws Exception {
+    void nodeThatIsNotAMemberIsRefused() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.wipeFolder("node3");
@@ -476,7 +477,7 @@ final class FoundingTest {
     }
 
     @Test
-    void damagedIdentityAndMarkerAreNamed() throws Exception {
+    void errorsNameTheDamagedIdentityFileOrMarker() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node1");
         Path identity = scene.config("node1").state().resolve(Identity.FILE);
@@ -494,7 +495,7 @@ final class FoundingTest {
     private static String failure(FoundingScene scene, String node) throws InterruptedException {
         try {
             scene.step(node);
-            throw new AssertionError("started");
+            throw new AssertionError("the node started although its start should have failed");
         } catch (IOException | StartRefused refused) {
             return String.valueOf(refused.getMessage());
         }

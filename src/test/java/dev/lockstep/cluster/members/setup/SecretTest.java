@@ -38,7 +38,7 @@ final class SecretTest {
     }
 
     @Test
-    void proofHoldsOnlyFromItsSenderToItsReceiver() throws IOException {
+    void proofIsValidOnlyForItsSenderAndReceiver() throws IOException {
         Secret secret = secret(OLD);
         Bytes proven = secret.prove(MESSAGE, ONE, TWO);
 
@@ -50,7 +50,7 @@ final class SecretTest {
     }
 
     @Test
-    void secretIsChangedByWayOfAFileWithBoth() throws IOException {
+    void secretCanBeRotatedWithAFileThatHasOldAndNewSecret() throws IOException {
         Secret member = secret(OLD + "\n" + NEW + "\n");
         Bytes byOld = secret(OLD).prove(MESSAGE, ONE, TWO);
         assertThat(member.check(byOld, ONE, TWO)).isEqualTo(MESSAGE);
@@ -62,7 +62,7 @@ final class SecretTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileSavedOnWindowsIsTheSameSecret(String charset) throws IOException {
+    void fileSavedOnWindowsYieldsTheSameSecret(String charset) throws IOException {
         Path file =
                 Files.write(home.resolve("saved"), ("\ufeff" + OLD + " \r\n\r\n").getBytes(Charset.forName(charset)));
         assertThat(new Secret(file).check(secret(OLD).prove(MESSAGE, ONE, TWO), ONE, TWO))
@@ -70,7 +70,7 @@ final class SecretTest {
     }
 
     @Test
-    void unusableFileIsRefusedWithTheWayOut() throws IOException {
+    void unusableFileIsRefusedWithInstructions() throws IOException {
         Path large = Files.write(home.resolve("large"), OLD.repeat(1000).getBytes(StandardCharsets.UTF_8));
         for (Secret one : new Secret[] {
             secret(""), secret(OLD + "\nshort"), new Secret(large), new Secret(home), new Secret(home.resolve("none"))
@@ -111,7 +111,7 @@ final class SecretTest {
         assertThatThrownBy(secret((OLD + "\n").repeat(9))::require).hasMessageContaining("more than 8 secrets");
     }
 
-    /// The proofs are computed here as 1.0.0 computes them.
+    /// This test computes the proof in the same way as version 1.0.0.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -134,7 +134,7 @@ final class SecretTest {
     }
 
     @Test
-    void pastedOrWesternPassphraseIsTheSameSecret() throws IOException {
+    void noBreakSpacesAndWindows1252EncodingYieldTheSameSecret() throws IOException {
         String phrase = "zw\u00f6lf Boxk\u00e4mpfer jagen Viktor quer";
         Bytes proven = secret(phrase).prove(MESSAGE, ONE, TWO);
         Path western = Files.write(home.resolve("western"), phrase.getBytes(Charset.forName("windows-1252")));
@@ -145,7 +145,7 @@ final class SecretTest {
     }
 
     @Test
-    void doubtfulLinesAreNamedByTheirNumberAlone() throws IOException {
+    void warningsAboutSuspiciousLinesShowOnlyTheLineNumber() throws IOException {
         Secret secret = secret(String.join(
                 "\n",
                 "# A comment",
@@ -166,13 +166,13 @@ final class SecretTest {
     }
 
     @Test
-    void shortLineIsNamed() throws IOException {
+    void errorNamesTheLineThatIsTooShort() throws IOException {
         assertThatThrownBy(secret(OLD + "\n#short")::require).hasMessageContainingAll("line 2 is shorter", "comment");
     }
 
     @ParameterizedTest
     @EnumSource
-    void fileInAnyFormIsTheSameSecret(SavedForm form) throws IOException {
+    void everySavedFormOfTheFileYieldsTheSameSecret(SavedForm form) throws IOException {
         Secret saved = new Secret(Files.write(home.resolve("saved"), form.of("# A comment\n\n" + OLD + "\n")));
         assertThat(saved.check(secret(OLD).prove(MESSAGE, ONE, TWO), ONE, TWO)).isEqualTo(MESSAGE);
     }

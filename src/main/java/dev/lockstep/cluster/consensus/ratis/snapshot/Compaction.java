@@ -7,22 +7,26 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /// Decides up to which index the log is compacted after a snapshot.
 ///
-/// The entries since the previous snapshot are kept, so that a member that was away for a moment can catch up by
-/// the log. If they are larger than the snapshot, only the newest are kept: for a member that is further behind,
-/// the snapshot is cheaper.
+/// The entries since the previous snapshot are kept, so that a member that was briefly offline can catch up from
+/// the log. If these entries are larger than the snapshot, only the newest ones are kept, because the snapshot is
+/// cheaper for a member that is further behind.
 ///
-/// Compaction waits for a follower that is catching up after a snapshot (`SnapshotCatchUp`), but only for a limited
-/// amount of log. A follower that is slower than the log grows would never catch up anyway.
+/// Compaction waits for a follower that is catching up after a snapshot (see `SnapshotCatchUp`), but only while
+/// the log grows by a limited amount. A follower that is slower than the growth of the log would never catch up
+/// anyway.
 ///
-/// Owned by the applying thread.
+/// Only the applying thread uses this class.
 public final class Compaction {
-    /// Ratis has about 100 bytes on the heap for each entry in the log.
+    /// The maximum number of new entries for which compaction is delayed. Ratis uses about 100 bytes of heap for
+    /// each entry in the log.
     private static final long DELAYED_ENTRIES_MAX = 100_000;
 
-    /// As a multiple of the bytes that are kept before a snapshot.
+    /// The maximum growth of the log for which compaction is delayed, as a multiple of the bytes that are kept
+    /// before a snapshot.
     private static final int DELAYED_BYTES_FACTOR = 8;
 
-    /// With 16 marks for each `keptBytesMin`, this covers 16 GiB of log.
+    /// The maximum number of remembered log positions. With 16 positions for each `keptBytesMin`, they cover 16
+    /// GiB of log.
     private static final int MARKS_MAX = 4096;
 
     private static final int MARKS_FOR_KEPT_BYTES = 16;
@@ -36,11 +40,12 @@ public final class Compaction {
     private long dueIndex = RaftLog.INVALID_LOG_INDEX;
     private long keptBytes;
 
-    /// @param bytes of the commands that were applied up to the index, in this run
+    /// @param bytes the total size of the commands that this process has applied up to `index`
     private record Position(long index, long bytes) {}
 
-    /// @param keptBytesMin this much log may be kept before a snapshot, however small that is
-    /// @param neededIndex  the first entry that a follower still needs after its snapshot
+    /// @param keptBytesMin the number of log bytes that may be kept before a snapshot, however small the snapshot
+    ///     is
+    /// @param neededIndex supplies the first log index that a follower still needs after its snapshot
     public Compaction(long keptBytesMin, LongSupplier neededIndex) {
         this.keptBytesMin = keptBytesMin;
         this.neededIndex = neededIndex;
@@ -57,14 +62,14 @@ public final class Compaction {
         }
     }
 
-    /// Called when a snapshot at that index is begun.
+    /// Called when a snapshot at `index` is started.
     public void begun(long index) {
         begun = new Position(index, applied.bytes());
     }
 
-    /// Called when the snapshot that was begun last is finished.
+    /// Called when the most recently started snapshot is finished.
     ///
-    /// @param previousIndex of the snapshot before it; negative without one
+    /// @param previousIndex the log index of the previous snapshot, or a negative number if there is none
     public void finished(long previousIndex, long snapshotBytes) {
         keptBytes = Math.max(keptBytesMin, snapshotBytes);
         if (dueIndex < 0) {
@@ -76,12 +81,13 @@ public final class Compaction {
         }
     }
 
-    /// Called when a snapshot is loaded. Ratis closes the log if it is then asked to compact up to a lower index.
+    /// Cancels a pending compaction when a snapshot is loaded. Ratis would close the log if it were asked to
+    /// compact up to an index below that snapshot.
     public void loaded() {
         dueIndex = RaftLog.INVALID_LOG_INDEX;
     }
 
-    /// @return the index up to which the log is to be compacted now; negative for none
+    /// @return the index up to which the log should be compacted now, or a negative number for no compaction
     public long take() {
         if (dueIndex < 0 || (neededIndex.getAsLong() <= dueIndex && mayWait())) {
             return RaftLog.INVALID_LOG_INDEX;

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.FileUtils;
 
-/// The parts of snapshots that have not arrived completely. Ratis 3.3.0 writes each transfer into a directory of its
-/// own, and never removes that of a transfer that has failed.
+/// Deletes the parts of snapshots whose transfer did not complete. Ratis 3.3.0 writes each transfer to a separate
+/// directory, and never deletes the directory of a failed transfer.
 public final class ReceivedParts {
     private ReceivedParts() {}
 
-    /// @param current the id of the transfer that is under way; empty for none
+    /// @param current the id of the transfer that is in progress, or an empty string if there is none
     public static void removeAllBut(RaftStorage storage, String current) throws IOException {
         File directory = storage.getStorageDir().getTmpDir();
         if (!directory.isDirectory()) {

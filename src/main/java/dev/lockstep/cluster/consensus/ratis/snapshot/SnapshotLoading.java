@@ -3,37 +3,41 @@ package dev.lockstep.cluster.consensus.ratis.snapshot;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Delays a snapshot from the leader until the previous one is loaded. After loading, the updater thread of Ratis
-/// 3.3.0 marks that nothing is left to load, even if another snapshot has arrived meanwhile. Ratis would never
-/// load that snapshot, and the node would wait forever for entries that its log no longer has.
+/// Delays a snapshot from the leader until the previous snapshot is loaded. After loading a snapshot, the updater
+/// thread of Ratis 3.3.0 records that nothing is left to load, even if another snapshot has arrived in the
+/// meantime. Ratis would never load the second snapshot, and the node would wait indefinitely for entries that
+/// its log no longer has.
 ///
-/// Ratis does not report when the updater sets this mark. The updater's next step shows it: it applies an entry
-/// or reads the applied index. Thread-safe.
+/// Ratis does not report when the updater has recorded this. This class infers it from the updater's next step,
+/// which is to apply an entry or to read the applied index. Thread-safe.
 public final class SnapshotLoading {
-    /// The updater loads an announced snapshot after the current entry, unless the file could not be moved into
-    /// place.
+    /// The maximum wait for the updater to start loading an announced snapshot. The updater normally starts after
+    /// the current entry, but never starts if the file could not be moved into place.
     private static final long UNTAKEN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /// The leader gives up after 30 seconds and sends the snapshot again.
+    /// The maximum wait for the previous snapshot to load. The leader gives up after 30 seconds and resends the
+    /// snapshot.
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_MILLIS = 100;
 
     private enum Phase {
         NONE,
-        /// Ratis moves the snapshot into place and notifies the updater.
+        /// A snapshot has arrived. Ratis moves it into place and notifies the updater thread.
         ANNOUNCED,
         LOADING,
-        /// The updater may not have marked the snapshot as loaded yet.
+        /// The snapshot is loaded, but the updater thread may not have recorded that yet.
         LOADED,
-        /// No snapshot is loaded any more.
+        /// No further snapshots will be loaded.
         CLOSED
     }
 
     private volatile Phase phase = Phase.NONE;
     private volatile @Nullable Thread updater;
 
-    /// Called when a snapshot has arrived. Ratis moves it into place when this returns.
+    /// Blocks until the previous snapshot is loaded. Called when a new snapshot has arrived. Ratis moves the new
+    /// snapshot into place when this method returns.
     ///
-    /// @throws IllegalStateException if the snapshot cannot be loaded now; the leader will send another one
+    /// @throws IllegalStateException if the snapshot cannot be loaded now, in which case the leader will send
+    ///     another one
     public synchronized void announce() {
         long start = System.nanoTime();
         try {
@@ -42,7 +46,7 @@ public final class SnapshotLoading {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted before the snapshot could take its place", interrupted);
+            throw new IllegalStateException("interrupted while waiting for the previous snapshot to load", interrupted);
         }
         phase = Phase.ANNOUNCED;
     }
@@ -53,15 +57,15 @@ public final class SnapshotLoading {
             case ANNOUNCED -> waitedNanos < UNTAKEN_NANOS;
             case LOADING, LOADED -> {
                 if (waitedNanos >= LONGEST_NANOS) {
-                    throw new IllegalStateException("the snapshot that came before is still being loaded");
+                    throw new IllegalStateException("the previous snapshot is still being loaded");
                 }
                 yield true;
             }
-            case CLOSED -> throw new IllegalStateException("no snapshot is loaded any more");
+            case CLOSED -> throw new IllegalStateException("this node no longer accepts snapshots");
         };
     }
 
-    /// Called by the updater.
+    /// Called by the updater thread when it starts loading a snapshot.
     public synchronized void begin() {
         updater = Thread.currentThread();
         change(Phase.ANNOUNCED, Phase.LOADING);
@@ -71,7 +75,8 @@ public final class SnapshotLoading {
         change(Phase.LOADING, Phase.LOADED);
     }
 
-    /// Called when an entry is applied or the applied index is read.
+    /// Called when an entry is applied or the applied index is read. If the updater thread makes this call, it
+    /// has finished with the loaded snapshot.
     public void goesOn() {
         if (phase == Phase.LOADED && Thread.currentThread().equals(updater)) {
             change(Phase.LOADED, Phase.NONE);
@@ -85,7 +90,7 @@ public final class SnapshotLoading {
         }
     }
 
-    /// Threads that wait get an exception.
+    /// Refuses all further snapshots. Threads that are waiting in [#announce] get an exception.
     public synchronized void close() {
         phase = Phase.CLOSED;
         notifyAll();

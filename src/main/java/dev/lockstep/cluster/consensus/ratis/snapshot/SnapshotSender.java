@@ -19,40 +19,44 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.PeerProxyMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one snapshot to one follower, with backpressure: only a window of parts is unanswered, and nothing refers to
-/// a part once it is sent. The transfer may take any time. It fails only if the follower stops answering.
+/// Sends one snapshot to one follower, with backpressure: only a limited number of parts is in flight, and a part
+/// is not referenced after it has been sent. The transfer has no overall timeout. It fails only if the follower
+/// stops responding.
 ///
-/// The messages are those of Ratis 3.3.0. Its own sender keeps each part on the heap until the part's deadline, even
-/// if it was answered, so a fast link fills the heap. It also fails if an answer arrives before it has noted the part.
+/// This class uses the messages of Ratis 3.3.0, but replaces its sender. The Ratis sender keeps each part on the
+/// heap until the part's deadline, even if the part was acknowledged, so a fast link fills the heap. It also
+/// fails if an answer arrives before it has recorded the part as sent.
 ///
-/// Used by the thread of the follower's `EntrySender`; answers arrive on any thread.
+/// The thread of the follower's `EntrySender` runs the transfer. Answers arrive on any thread.
 public final class SnapshotSender implements StreamObserver<InstallSnapshotReplyProto> {
-    /// Small, because only the answers to parts show the leader that a follower behind a slow link is alive.
+    /// The size of one part of a snapshot. It is small, because only the answers to parts show the leader that a
+    /// follower behind a slow link is alive.
     public static final int PART_BYTES = 64 << 10;
 
     private static final int WINDOW_PARTS_MAX = 32;
 
-    /// Longer than a follower lets the last part wait, see [SnapshotLoading].
+    /// The timeout for an answer. It is longer than a follower may delay the last part (see [SnapshotLoading]).
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 100;
 
     private final GrpcLogAppender sender;
-    private final PeerLine line;
+    private final PeerLine link;
 
-    /// Holds at most one answer for each part in the window.
+    /// The follower's answers. The queue holds at most one answer for each part in flight.
     private final BlockingQueue<InstallSnapshotReplyProto> answers = new LinkedBlockingQueue<>();
 
     private volatile @Nullable Throwable failure;
 
-    public SnapshotSender(GrpcLogAppender sender, PeerLine line) {
+    public SnapshotSender(GrpcLogAppender sender, PeerLine link) {
         this.sender = sender;
-        this.line = line;
+        this.link = link;
     }
 
-    /// Returns once the follower has the snapshot, or has committed all entries that it covers.
+    /// Sends the snapshot. Returns once the follower has the snapshot, or has committed all entries that it
+    /// covers.
     ///
-    /// @throws IOException if the transfer fails, or this node no longer sends to the follower
+    /// @throws IOException if the transfer fails, or if this node no longer replicates to the follower
     public void send(SnapshotInfo snapshot) throws IOException {
         StreamObserver<InstallSnapshotRequestProto> call = connection().installSnapshot(this);
         try {
@@ -60,7 +64,7 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
             send(sender.newInstallSnapshotRequests(id, snapshot).iterator(), call);
             call.onCompleted();
         } catch (IOException | IllegalStateException failed) {
-            // Ratis reports a snapshot that it cannot read by an IllegalStateException.
+            // Ratis throws an IllegalStateException if it cannot read the snapshot.
             call.onError(failed);
             throw new IOException("cannot send the snapshot of index " + snapshot.getIndex(), failed);
         }
@@ -83,10 +87,11 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
     }
 
     private int windowParts() {
-        return line.isFar() ? Math.clamp(line.entries().bytes() / PART_BYTES, 2, WINDOW_PARTS_MAX) : WINDOW_PARTS_MAX;
+        return link.isFar() ? Math.clamp(link.entries().bytes() / PART_BYTES, 2, WINDOW_PARTS_MAX) : WINDOW_PARTS_MAX;
     }
 
-    /// The follower writes the members to its disk for each part that lists them.
+    /// Removes the member list from all parts except the first and the last, because the follower writes the list
+    /// to disk for each part that contains it.
     private static InstallSnapshotRequestProto withoutRepeatedMembers(InstallSnapshotRequestProto part) {
         return part.getSnapshotChunk().getRequestIndex() == 0
                         || part.getSnapshotChunk().getDone()
@@ -95,7 +100,7 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
     }
 
     private InstallSnapshotReplyProto nextAnswer() throws IOException {
-        Duration timeout = SILENCE_MAX.plus(line.allowance(PART_BYTES));
+        Duration timeout = SILENCE_MAX.plus(link.allowance(PART_BYTES));
         try {
             for (long polls = timeout.toMillis() / POLL_MILLIS; polls > 0 && sender.isRunning(); polls--) {
                 InstallSnapshotReplyProto answer = answers.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -125,7 +130,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         };
     }
 
-    /// The log's connection to the follower. Ratis has no public method for this, so reflection finds the field.
+    /// Returns the Raft connection to the follower. Ratis has no public method for this, so the field is read by
+    /// reflection.
     private RaftServerProtocolServiceStub connection() throws IOException {
         PeerProxyMap<?> connections = sender.getServerRpc().getProxies();
         Object client = connections.getProxy(sender.getFollowerId());
@@ -134,7 +140,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
             stub.setAccessible(true);
             return (RaftServerProtocolServiceStub) stub.get(client);
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 
@@ -151,6 +158,6 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
 
     @Override
     public void onCompleted() {
-        failure = new IOException("the follower has ended the call");
+        failure = new IOException("the follower has closed the call");
     }
 }

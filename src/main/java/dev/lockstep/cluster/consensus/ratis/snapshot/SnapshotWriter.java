@@ -24,15 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes snapshots of the catalog while the log runs, one at a time. They hold no contents.
+/// Writes snapshots of the catalog, one at a time, while the log keeps running. Snapshots contain no file
+/// contents.
 ///
-/// 1. One is due after 20,000 entries, or after 64 MiB of log and twice the last one's size ([SnapshotPace]).
-/// 2. The state is pinned at once and written on another thread. The snapshot counts only once a sync point has made
-///    the effects of all commits up to its index durable outside of the log.
-/// 3. [Compaction] then has the log compacted at least up to the previous snapshot, even if a member is away.
+/// 1. A snapshot is due after 20,000 entries, or when the log has grown by both 64 MiB and twice the size of the
+///    last snapshot (see [SnapshotPace]).
+/// 2. The state is pinned immediately, and is written on another thread. The snapshot is used only after a sync
+///    point has made the effects of all commits up to its index durable outside of the log.
+/// 3. [Compaction] then compacts the log at least up to the previous snapshot, even if a member is offline.
 ///
-/// A member that is further behind catches up by installing the leader's snapshot (`SnapshotCatchUp`). `Rescans`
-/// then compares its index with the new catalog, and `Fetches` gets the contents that its folder lacks.
+/// A member that is further behind catches up by installing the leader's snapshot (see `SnapshotCatchUp`).
+/// `Rescans` then compares the member's folder index with the new catalog, and `Fetches` fetches the missing file
+/// contents.
 public final class SnapshotWriter {
     private static final String UNFINISHED = ".unfinished";
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
@@ -48,8 +51,8 @@ public final class SnapshotWriter {
         this.storage = storage;
     }
 
-    /// @param directory of the snapshots; need not exist
-    /// @return the index of the newest one, -1 if there is none
+    /// @param directory the directory that contains the snapshots, which does not have to exist
+    /// @return the log index of the newest snapshot, or -1 if there is none
     public static long lastIndex(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return -1;
@@ -68,18 +71,18 @@ public final class SnapshotWriter {
         return writing != null;
     }
 
-    /// @return the snapshot finished since the last call, null if there is none
+    /// @return the snapshot that was finished since the last call, or null if there is none
     public synchronized @Nullable SingleFileSnapshotInfo takeFinished() {
         SingleFileSnapshotInfo taken = finished;
         finished = null;
         return taken;
     }
 
-    /// Starts a snapshot of the current state, unless one is under way. Called on the applying thread.
+    /// Starts a snapshot of the current state, unless a snapshot is in progress. Called on the applying thread.
     ///
     /// @return whether a snapshot was started
     public synchronized boolean begin(TermIndex applied) {
-        // After a restart, the state is ahead until its commits have been applied again.
+        // After a restart, the state is ahead of the applied index until its commits have been replayed.
         if (writing != null || finished != null || isClosed || state.appliedIndex() > applied.getIndex()) {
             return false;
         }
@@ -116,7 +119,8 @@ public final class SnapshotWriter {
         }
     }
 
-    /// The method of Ratis 3.3.0 maps the whole file, which counts as resident memory, and fails beyond 2 GiB.
+    /// Computes the MD5 checksum of a file by streaming it. The Ratis 3.3.0 method maps the whole file, which
+    /// counts as resident memory, and fails for files above 2 GiB.
     static MD5Hash md5(Path file) throws IOException {
         MessageDigest digest = MD5FileUtil.newMD5();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {

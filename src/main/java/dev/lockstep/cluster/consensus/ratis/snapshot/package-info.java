@@ -1,4 +1,6 @@
-/// Writes, sends and receives snapshots of the catalog, and decides when the log is compacted.
+/// Writes, sends and receives snapshots of the catalog, and decides when the log is compacted. In: the replicated
+/// state and the sizes of applied entries. Out: snapshot files, and the index up to which the log may be
+/// compacted.
 ///
 /// May use `consensus`, `link` and `state`.
 @NullMarked

@@ -15,8 +15,9 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/// For each member the last log index that a leader knew to be on its disk, and the term of that leader. Each member
-/// stores them all. A stored end stays true: only newer terms take entries away.
+/// Records, for each member, the last log index that a leader knew to be on that member's disk, together with the
+/// term of that leader. Every member stores the records of all members. A record remains valid, because entries
+/// are truncated only in a newer term.
 ///
 /// Thread-safe.
 public final class LogEnds {
@@ -25,20 +26,21 @@ public final class LogEnds {
 
     private final Path directory;
     private final Map<String, TermIndex> ends = new TreeMap<>();
-    /// Owned by the thread that calls [#store()].
+    /// The bytes that were last written to the file. Only the thread that calls [#store()] uses this field.
     private Bytes stored = Bytes.EMPTY;
 
     private LogEnds(Path directory) {
         this.directory = directory;
     }
 
-    /// @param directory of one group; need not exist yet
+    /// @param directory the storage directory of one Raft group, which does not have to exist yet
     public static LogEnds read(Path directory) throws IOException {
         LogEnds ends = new LogEnds(directory);
         Path file = directory.resolve(NAME);
         if (Files.exists(file)) {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            // A power loss may leave a file without its bytes; then the other members still know.
+            // A power loss may leave the file incomplete. It is ignored then, because the other members have the
+            // same records.
             if (bytes.remaining() > Integer.BYTES && bytes.getInt() == checksum(bytes.slice())) {
                 ends.learn(Bytes.copyOf(bytes));
             }
@@ -52,20 +54,20 @@ public final class LogEnds {
         return (int) checksum.getValue();
     }
 
-    /// @return index -1 if nothing is known
+    /// @return the recorded end of the member's log, with index -1 if nothing is known
     public synchronized TermIndex of(RaftPeerId member) {
         return ends.getOrDefault(member.toString(), NONE);
     }
 
-    /// @param end the term of the leader that knows it, and the index; ignored if a later one is known, or if the
-    ///     index is -1 because that leader knows none yet
+    /// @param end the end of the member's log, with the term of the leader that reported it. It is ignored if a
+    ///     later end is known, or if the index is -1 because that leader does not know it yet
     public synchronized void learn(RaftPeerId member, TermIndex end) {
         if (end.getIndex() >= 0 && end.compareTo(of(member)) > 0) {
             ends.put(member.toString(), end);
         }
     }
 
-    /// @param told by another member, from [#encode()]
+    /// @param told the records of another member, as produced by [#encode()]
     public void learn(Bytes told) {
         for (Wire.LogEnds.End end : Messages.decode(Wire.LogEnds.parser(), told).getEndsList()) {
             learn(RaftPeerId.valueOf(end.getPeer()), TermIndex.valueOf(end.getTerm(), end.getIndex()));
@@ -85,9 +87,9 @@ public final class LogEnds {
         return Messages.encode(message.build());
     }
 
-    /// Stores the ends if they have changed, without waiting for the disk.
+    /// Writes the records to disk, without an fsync, if they have changed.
     ///
-    /// @return whether anything was new
+    /// @return whether the records had changed
     public boolean store() throws IOException {
         Bytes now = encode();
         if (now.equals(stored)) {

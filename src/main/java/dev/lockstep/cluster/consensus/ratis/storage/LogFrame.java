@@ -6,7 +6,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// The content of a log entry: one byte that says whether the entry holds a command, then the command.
+/// Encodes the payload of a log entry: one byte that says whether the entry holds a command, followed by the
+/// command.
 public final class LogFrame {
     private static final byte NOTHING = 0;
     private static final byte COMMAND = 1;
@@ -28,8 +29,8 @@ public final class LogFrame {
             return null;
         }
         if (frame.byteAt(0) != COMMAND) {
-            throw new IllegalStateException("an entry of the log is of kind " + frame.byteAt(0)
-                    + ", which this version does not know: start this node with the version that the others run");
+            throw new IllegalStateException("a log entry has the type " + frame.byteAt(0)
+                    + ", which this version does not support: run the same version on this node as on the other nodes");
         }
         return Bytes.wrap(frame.substring(1).toByteArray());
     }

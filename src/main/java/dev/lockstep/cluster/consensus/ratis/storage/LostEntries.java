@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a store that has lost confirmed entries from leading, and from voting for a candidate that may lack them,
-/// until the log has them again. An entry of a later leader counts as well: that leader decided without them.
+/// Prevents a node that has lost acknowledged log entries from becoming the leader, and from voting for a
+/// candidate that may lack those entries. The restriction ends when the node's log has the entries again. It also
+/// ends when the log has an entry from a later leader, because that leader has already decided without the lost
+/// entries.
 ///
 /// Thread-safe.
 public final class LostEntries {
-    /// After so long without a leader the members that have the entries count as gone for good, and the others go on
-    /// without them.
+    /// After this time without a leader, the members that have the lost entries are considered permanently lost,
+    /// and the cluster continues without those entries.
     static final Duration GONE = Duration.ofMinutes(10);
 
     private static final Logger log = LoggerFactory.getLogger(LostEntries.class);
@@ -36,19 +38,20 @@ public final class LostEntries {
         this.nanoTime = nanoTime;
     }
 
-    /// @param entry the last one that may be lost
+    /// @param entry the last entry that this node may have lost
     public synchronized void add(TermIndex entry) {
         if (!isGivenUp && (newest == null || entry.compareTo(newest) > 0)) {
             log.atWarn()
                     .addKeyValue("logIndex", entry.getIndex())
-                    .log("this store was restored to an older state; it votes again as usual once it has all entries up"
-                            + " to this index");
+                    .log("this node's state directory was restored to an older state; the node votes normally again"
+                            + " once it has all log entries up to this index");
             leaderlessNanos = newest == null ? nanoTime.getAsLong() : leaderlessNanos;
             newest = entry;
         }
     }
 
-    /// Called each second, and before each vote. The log must be open.
+    /// Lifts the restriction if the lost entries are back, or if the wait has timed out. Called once per second
+    /// and before each vote. The log must be open.
     public synchronized void settle(RaftServer.Division division) {
         if (newest == null) {
             return;
@@ -61,7 +64,8 @@ public final class LostEntries {
         if (isGivenUp) {
             log.atError()
                     .addKeyValue("logIndex", newest.getIndex())
-                    .log("no member that has the lost entries of this store has come back; going on without them");
+                    .log("no member with the log entries that this node lost has returned; continuing without those"
+                            + " entries");
         }
         if (isGivenUp || lastEntry(division).compareTo(newest) >= 0) {
             newest = null;
@@ -69,7 +73,8 @@ public final class LostEntries {
         }
     }
 
-    /// The last entry of the log, or of a newer snapshot; index -1 if there is none.
+    /// Returns the last entry of the log, or of the snapshot if the snapshot is newer. The index is -1 if there
+    /// is no entry.
     public static TermIndex lastEntry(RaftServer.Division division) {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
@@ -79,22 +84,24 @@ public final class LostEntries {
                 .orElse(LogEnds.NONE);
     }
 
-    /// To be called after [#add], as soon as there is a division.
+    /// Prevents this node from starting elections while entries are missing. Call this method after [#add], as
+    /// soon as a division exists.
     public synchronized void holdBack(RaftServer.Division division) {
         if (newest != null) {
             pauseElections(division, true);
         }
     }
 
-    /// Ratis has a public method for this, but only for a server that runs. So reflection finds the internal one, as
-    /// in [ReplayedSegments].
+    /// Pauses or resumes elections. The public Ratis method works only on a running server, so the internal
+    /// method is called by reflection, as in [ReplayedSegments].
     private static void pauseElections(RaftServer.Division division, boolean isPaused) {
         try {
             Object role =
                     ReplayedSegments.method(division.getClass(), "getRole").invoke(division);
             ReplayedSegments.method(role.getClass(), "setLeaderElectionPause", boolean.class)
                     .invoke(role, isPaused);
-            // A candidate would go on with its election, or never begin one.
+            // A candidate is reset to a follower. Otherwise it would continue its election when elections are
+            // paused, and would never start one when they are resumed.
             if (division.getInfo().getCurrentRole() == RaftPeerRole.CANDIDATE) {
                 ReplayedSegments.method(
                                 division.getClass(),
@@ -105,17 +112,19 @@ public final class LostEntries {
                         .invoke(division, division.getInfo().getCurrentTerm(), false, "lost entries");
             }
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 
-    /// @param candidate the last entry of its log
-    /// @throws IOException if the candidate may lack lost entries of this store
+    /// @param candidate the last entry in the candidate's log
+    /// @throws IOException if the candidate may lack entries that this node has lost
     public synchronized void requireIn(TermIndex candidate, RaftServer.Division division) throws IOException {
         settle(division);
         if (newest != null && candidate.compareTo(newest) < 0) {
             throw new IOException(RaftMembers.node(division.getId())
-                    + " was put back to an older state and does not vote for a log without entry " + newest.getIndex());
+                    + " was restored to an older state and does not vote for a candidate that lacks log entry "
+                    + newest.getIndex());
         }
     }
 }

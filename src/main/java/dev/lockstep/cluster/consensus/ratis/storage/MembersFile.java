@@ -23,10 +23,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// The members that this store last received, with a checksum. Ratis keeps its own list without one, and the next
-/// leader would spread a damaged name or address to all nodes.
+/// A checksummed copy of the member list that this node last received. Ratis stores its own list without a
+/// checksum, so the next leader could spread a corrupted name or address to all nodes.
 ///
-/// @param directory of one group
+/// @param directory the storage directory of one Raft group
 public record MembersFile(Path directory) {
     private static final String NAME = "members";
     private static final String CONFIGURATION = "raft-meta.conf";
@@ -36,13 +36,13 @@ public record MembersFile(Path directory) {
                 division.getRaftStorage().getStorageDir().getRoot().toPath());
     }
 
-    /// Whether the list that Ratis has stored is the one of that log index.
+    /// Returns whether the member list that Ratis has stored comes from the entry at `logIndex`.
     public boolean isStored(long logIndex) throws IOException {
         return Files.exists(file())
                 && LogEntryProto.parseFrom(Files.readAllBytes(file())).getIndex() == logIndex;
     }
 
-    /// Stores the committed members; durable on return. Ratis has already written its own file.
+    /// Durably stores the committed member list. Ratis has already written its own file at this point.
     public void keep(long logIndex, RaftConfigurationProto members) throws IOException {
         String text = logIndex + "\n" + text(members);
         write(directory.resolve(NAME), (checksum(text) + "\n" + text).getBytes(StandardCharsets.UTF_8));
@@ -55,10 +55,10 @@ public record MembersFile(Path directory) {
         files.place(staged, file);
     }
 
-    /// Makes one store the only member, from the end of its log on. The log must not be in use; durable on
-    /// return.
+    /// Makes `survivor` the only member, starting after the end of its log. The log must not be in use. The
+    /// change is durable on return.
     ///
-    /// @return the previous members
+    /// @return the other members that were in the list before
     public List<Member> keepOnly(Member survivor) throws IOException {
         List<Member> before = known();
         long next = lastIndex() + 1;
@@ -72,9 +72,10 @@ public record MembersFile(Path directory) {
                 .toList();
     }
 
-    /// Completes a promotion to voter that was under way when this node stopped. Until a leader calls, Ratis
-    /// 3.3.0 does not vote if the node was no voter before the change. If its vote is needed to elect a leader,
-    /// none is ever elected. The log must not be in use; durable on return.
+    /// Completes a promotion to voter that was in progress when this node stopped. If the node was not a voter
+    /// before the change, Ratis 3.3.0 does not vote until a leader contacts it. If the node's vote is needed to
+    /// elect a leader, no leader would ever be elected. The log must not be in use. The change is durable on
+    /// return.
     public void endInterruptedPromotion(Member self) throws IOException {
         ByteString id = RaftMembers.peerId(self).toByteString();
         RaftConfigurationProto newest = kept();
@@ -99,7 +100,7 @@ public record MembersFile(Path directory) {
         return peers.stream().anyMatch(peer -> peer.getId().equals(id));
     }
 
-    /// Replaces the list of members that Ratis has stored, from one log index on.
+    /// Replaces the member list that Ratis has stored, with effect from `logIndex`.
     private void replace(long logIndex, RaftConfigurationProto members) throws IOException {
         write(
                 file(),
@@ -110,7 +111,7 @@ public record MembersFile(Path directory) {
                         .toByteArray());
     }
 
-    /// The members that Ratis has stored; empty if it has stored none.
+    /// Returns the member list that Ratis has stored, or an empty list if it has stored none.
     private RaftConfigurationProto kept() throws IOException {
         return Files.exists(file())
                 ? LogEntryProto.parseFrom(Files.readAllBytes(file())).getConfigurationEntry()
@@ -121,8 +122,8 @@ public record MembersFile(Path directory) {
         return directory.resolve("current").resolve(CONFIGURATION);
     }
 
-    /// The last index of the log and its snapshots, which must not be in use; -1 if there is none. The leader may have
-    /// sent a snapshot just before the process ended.
+    /// Returns the last index in the log or in its snapshots, or -1 if there is none. The log must not be in use.
+    /// Snapshots are included because the leader may have sent one just before the process exited.
     public long lastIndex() throws IOException {
         Path current = directory.resolve("current");
         long lastIndex =
@@ -133,7 +134,7 @@ public record MembersFile(Path directory) {
         return lastIndex;
     }
 
-    /// All members that Ratis has stored, with and without a vote.
+    /// Returns all members that Ratis has stored, both voters and learners.
     public List<Member> known() throws IOException {
         RaftConfigurationProto kept = kept();
         return Stream.of(kept.getPeersList(), kept.getListenersList(), kept.getOldPeersList())
@@ -149,8 +150,8 @@ public record MembersFile(Path directory) {
         if (!Files.exists(file)) {
             return;
         }
-        IOException damaged = new LostStore("the file " + file + " is damaged: this store does not know the members any"
-                + " more; on a living node: lockstep members replace " + node);
+        IOException damaged = new LostStore("the file " + file + " is damaged: this node has lost its member list; run"
+                + " on a healthy server: lockstep members replace " + node);
         LogEntryProto found;
         try {
             found = LogEntryProto.parseFrom(Files.readAllBytes(file));
@@ -158,7 +159,7 @@ public record MembersFile(Path directory) {
             throw damaged;
         }
         Kept own = own();
-        // Ratis writes its file first, so that file may be newer by one change.
+        // Ratis writes its file before this copy is written, so the Ratis file may be one change ahead.
         boolean isDamaged = own != null
                 && own.logIndex() >= found.getIndex()
                 && !own.members().equals(text(found.getConfigurationEntry()));
@@ -169,7 +170,7 @@ public record MembersFile(Path directory) {
 
     private record Kept(long logIndex, String members) {}
 
-    /// @return null if there is no file or its checksum is wrong
+    /// @return the checksummed copy, or null if the file does not exist or its checksum is wrong
     private @Nullable Kept own() throws IOException {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {

@@ -16,24 +16,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The log segment to which Ratis appends. A crash or power failure may leave an incomplete record after the last
-/// complete one. That record was never synced, so it was never acknowledged. But Ratis refuses the log because of
-/// it, as it is set to refuse any damaged log. So this class removes the torn record before Ratis reads the log.
+/// The log segment to which Ratis appends. A crash or a power failure may leave an incomplete (torn) record after
+/// the last complete one. Such a record was never synced, so it was never acknowledged. Ratis would still refuse
+/// the log, because it is configured to refuse any damaged log. This class therefore removes the torn record
+/// before Ratis reads the log.
 ///
-/// A segment is a header, then records: the size of an entry as a variable-length integer, the entry, and the
-/// CRC-32C of both; the rest of the file is zeros.
+/// A segment consists of a header followed by records, and the rest of the file is zeros. A record consists of
+/// the size of an entry as a variable-length integer, the entry itself, and the CRC-32C of both.
 ///
-/// @param file named `log_inprogress_` and its first index
+/// @param file the segment file, whose name is `log_inprogress_` followed by its first log index
 public record OpenSegment(Path file) {
     private static final Logger log = LoggerFactory.getLogger(OpenSegment.class);
     private static final String NAME = "log_inprogress_";
     private static final int HEADER_BYTES = 8;
     private static final int CHECKSUM_BYTES = 4;
     private static final int SIZE_BYTES_MAX = 5;
-    /// The unit that a disk writes completely or not at all.
+    /// The size of a sector, which a disk writes atomically.
     private static final int SECTOR_BYTES = 512;
 
-    /// @param current the directory of a group's log; need not exist
+    /// @param current the directory that contains the log of a Raft group, which does not have to exist
     public static List<OpenSegment> in(Path current) throws IOException {
         if (!Files.isDirectory(current)) {
             return List.of();
@@ -45,7 +46,8 @@ public record OpenSegment(Path file) {
         }
     }
 
-    /// The index of the last complete record; the one before the first record if none is complete.
+    /// Returns the log index of the last complete record. If no record is complete, returns the index before the
+    /// segment's first index.
     long lastIndex() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         long index = Long.parseLong(file.getFileName().toString().substring(NAME.length())) - 1;
@@ -55,7 +57,7 @@ public record OpenSegment(Path file) {
         return index;
     }
 
-    /// The last entry of the segment that lists the members; null if there is none.
+    /// Returns the last entry in the segment that contains a member list, or null if there is none.
     @Nullable
     LogEntryProto lastMembers() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
@@ -71,7 +73,8 @@ public record OpenSegment(Path file) {
         return found;
     }
 
-    /// Overwrites a torn last record with zeros; durable on return. Any other damage is left for Ratis to refuse.
+    /// Durably overwrites a torn last record with zeros. Any other damage is left in place, so that Ratis refuses
+    /// the log.
     public void removeTornRecord() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int written = written(bytes);
@@ -102,7 +105,7 @@ public record OpenSegment(Path file) {
         return written;
     }
 
-    /// @return the end of the complete record at `at`, 0 if there is none
+    /// @return the end offset of the complete record at offset `at`, or 0 if there is no complete record
     private static int endOfRecord(byte[] bytes, int at) {
         long end = claimedEnd(bytes, at);
         if (end <= at || end > bytes.length) {
@@ -112,8 +115,8 @@ public record OpenSegment(Path file) {
         return ByteBuffer.wrap(bytes).getInt(stored) == (int) checksum(bytes, at, stored) ? (int) end : 0;
     }
 
-    /// The end of the record at `at` according to its size; 0 if there is no size, [Long#MAX_VALUE] if the size
-    /// is cut off.
+    /// Returns the end offset of the record at `at`, according to its size field. Returns 0 if there is no size
+    /// field, and [Long#MAX_VALUE] if the size field is truncated.
     private static long claimedEnd(byte[] bytes, int at) {
         long size = 0;
         for (int i = 0; i < SIZE_BYTES_MAX; i++) {
@@ -128,9 +131,9 @@ public record OpenSegment(Path file) {
         return 0;
     }
 
-    /// A record that the disk damaged later is not torn: it was complete, and may have been acknowledged. A
-    /// record is torn if nothing follows it and its end or a whole sector of it was never written. The
-    /// write-ahead log of etcd also checks for sectors of zeros.
+    /// Returns whether the record at `at` is torn: nothing follows it, and its end or one of its sectors was
+    /// never written. A record that the disk corrupted later is not torn, because it was once complete and may
+    /// have been acknowledged. The write-ahead log of etcd also checks for sectors of zeros.
     private static boolean isTorn(byte[] bytes, int at, int written) {
         long end = claimedEnd(bytes, at);
         if (written > end) {
@@ -148,7 +151,8 @@ public record OpenSegment(Path file) {
         return false;
     }
 
-    /// Whether the entry is correct, and so is the written part of its checksum.
+    /// Returns whether only the end of the checksum is missing, which means that the written part of the checksum
+    /// matches the entry.
     private static boolean isChecksumCutOff(byte[] bytes, int at, int end, int written) {
         int stored = end - CHECKSUM_BYTES;
         byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES)

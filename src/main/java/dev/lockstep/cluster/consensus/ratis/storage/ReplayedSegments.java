@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/// Drops replayed entries from memory: those in the log segments that were closed before this start. To apply one
-/// of them, Ratis reads its whole segment into memory, and frees none of these segments before it has closed a
-/// segment of this run. So replaying a long log would fill the heap.
+/// Drops replayed entries from memory, namely the entries in log segments that were closed before this process
+/// started. To apply such an entry, Ratis reads its whole segment into memory. Ratis frees none of these segments
+/// until it closes a new segment, so replaying a long log would fill the heap.
 ///
-/// Ratis has no public method for this, so reflection finds the internal one of the Ratis version in the build.
-/// Owned by the applying thread.
+/// Ratis has no public method for this, so the internal method of the bundled Ratis version is called by
+/// reflection. Only the applying thread uses this class.
 public final class ReplayedSegments {
     private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
     private static final long DROPPED_EACH_BYTES = 4 << 20;
@@ -33,8 +33,9 @@ public final class ReplayedSegments {
         this.lastIndex = lastIndex;
     }
 
-    /// @param current the directory of a group's log, not in use; need not exist
-    /// @return the last index in a closed segment, -1 if there is none
+    /// @param current the directory that contains the log of a Raft group. The log must not be in use, and the
+    ///     directory does not have to exist
+    /// @return the last log index in a closed segment, or -1 if there is none
     public static long lastIndex(Path current) throws IOException {
         if (!Files.isDirectory(current)) {
             return -1;
@@ -54,7 +55,8 @@ public final class ReplayedSegments {
             Method evict = method(cache.getClass(), "evictCache", long[].class, long.class, long.class);
             return new ReplayedSegments(cache, evict, lastIndex);
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 
@@ -66,7 +68,7 @@ public final class ReplayedSegments {
 
     /// Called after each applied entry.
     ///
-    /// @param sizeBytes of the entry
+    /// @param sizeBytes the size of the entry
     public void applied(long index, int sizeBytes) {
         if (isPassed) {
             return;

@@ -7,12 +7,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/// The entries that a follower has in its log and has not applied. Ratis keeps each of them in memory until it is
-/// applied, although it can read them from the log. So a burst of small files that the folder cannot keep up with
-/// would fill the heap.
+/// Drops from memory the entries that a follower has in its log but has not applied yet. Ratis keeps each such
+/// entry in memory until it is applied, although it could read the entry from the log. A burst of small files
+/// that the folder cannot keep up with would therefore fill the heap.
 ///
-/// Ratis has no public method to drop them, so reflection finds the internal one, as in [ReplayedSegments].
-/// Thread-safe.
+/// Ratis has no public method to drop the entries, so the internal method is called by reflection, as in
+/// [ReplayedSegments]. Thread-safe.
 public final class UnappliedEntries {
     private final Object transactions;
     private final Method remove;
@@ -23,13 +23,14 @@ public final class UnappliedEntries {
                     .invoke(division);
             this.remove = ReplayedSegments.method(transactions.getClass(), "remove", TermIndex.class);
         } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException("another version of Ratis than this was written for", another);
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 
     /// Drops entries from memory.
     ///
-    /// @param entries are in the log
+    /// @param entries the entries to drop, which must already be in the log
     public void letGo(List<LogEntryProto> entries) {
         try {
             for (LogEntryProto entry : entries) {

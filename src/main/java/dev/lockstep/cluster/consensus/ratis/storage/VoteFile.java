@@ -12,17 +12,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 
-/// The file in which Ratis stores the term and the vote. It has no checksum, and Ratis treats a store without the
-/// file as a new one. A store that lost its vote could vote twice, so a missing file or an unexpected format is
-/// refused.
+/// The file in which Ratis stores the current term and vote. The file has no checksum, and Ratis treats a store
+/// without the file as new. A node that has lost its vote could vote twice in one term, so this class refuses a
+/// missing file or an unexpected format.
 ///
-/// @param directory of one group
+/// @param directory the storage directory of one Raft group
 public record VoteFile(Path directory) {
     private static final Pattern TERM = Pattern.compile("term=\\d{1,18}");
     private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
     private static final int LINES = 2;
 
-    /// Ratis moves the file into place; only syncing the directory makes that durable.
+    /// Makes the vote file durable. Ratis renames the file into place, but the rename is durable only after an
+    /// fsync of the directory.
     public static void sync(RaftServer.Division division) throws IOException {
         File current = division.getRaftStorage().getStorageDir().getCurrentDir();
         new DurableFiles().sync(current.toPath());
@@ -31,10 +32,11 @@ public record VoteFile(Path directory) {
     /// @throws IOException with instructions for the administrator, if the file is missing or damaged
     public void requireWhole(String node) throws IOException {
         Path file = file();
-        String wayOut = ": this store cannot vote any more; on a living node: lockstep members replace " + node;
+        String remedy = ": this node can no longer vote safely; run on a healthy server: lockstep members replace "
+                + node;
         if (!Files.exists(file)) {
             if (hasLog()) {
-                throw new LostStore("the file " + file + " is missing" + wayOut);
+                throw new LostStore("the file " + file + " is missing" + remedy);
             }
             return;
         }
@@ -43,11 +45,12 @@ public record VoteFile(Path directory) {
                 && lines.stream().anyMatch(line -> TERM.matcher(line).matches())
                 && lines.stream().anyMatch(line -> VOTE.matcher(line).matches());
         if (!isWhole) {
-            throw new LostStore("the file " + file + " is damaged" + wayOut);
+            throw new LostStore("the file " + file + " is damaged" + remedy);
         }
     }
 
-    /// The newest term that this store knows; 0 if there is no file. The file must be whole.
+    /// Returns the newest term that this node knows, or 0 if the file does not exist. The file must not be
+    /// damaged.
     public long term() throws IOException {
         Path file = file();
         return Files.exists(file)

@@ -35,7 +35,7 @@ final class CompactionTest {
     }
 
     @Test
-    void logBeforeASnapshotIsNoLargerThanTheSnapshot() {
+    void logKeptBeforeASnapshotIsNoLargerThanTheSnapshot() {
         snapshot(100, -1, 30 * ENTRY_BYTES);
 
         assertThat(compaction.take()).isEqualTo(70);
@@ -52,7 +52,7 @@ final class CompactionTest {
     }
 
     @Test
-    void waitsUntilAFollowerHasPassedTheIndex() {
+    void compactionWaitsUntilAFollowerHasPassedTheIndex() {
         neededIndex = 10;
         snapshot(20, 10, 1);
         assertThat(compaction.take()).isNegative();
@@ -62,7 +62,7 @@ final class CompactionTest {
     }
 
     @Test
-    void followerDoesNotLetTheLogGrowWithoutLimit() {
+    void slowFollowerCannotDelayCompactionIndefinitely() {
         neededIndex = 10;
         snapshot(20, 10, 1);
         snapshot(140, 20, 1);

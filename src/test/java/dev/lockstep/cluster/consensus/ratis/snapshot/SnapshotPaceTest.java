@@ -8,7 +8,7 @@ final class SnapshotPaceTest {
     private final SnapshotPace pace = new SnapshotPace(1000, 16_000);
 
     @Test
-    void newcomerReplaysALogThatIsShortOrSmallBesideTheSnapshot() {
+    void newcomerReplaysTheLogIfItIsShortOrSmallComparedToASnapshot() {
         pace.applied(1000);
         assertThat(pace.requestIfCheaper(0)).isFalse();
 

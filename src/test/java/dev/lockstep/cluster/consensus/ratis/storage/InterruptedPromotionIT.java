@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// All servers stop in the milliseconds in which a newcomer gets its vote: the log names the next list of
-/// members, and nothing follows.
-@Execution(ExecutionMode.CONCURRENT) // servers wait more than they work
+/// Simulates that all servers stop during the few milliseconds in which a learner is promoted. The log then ends
+/// with the entry that announces the new member list.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait, so they can run in parallel.
 @Timeout(120)
 final class InterruptedPromotionIT {
     private static final int TWO_DOWN_OF_FOUR = 3;
@@ -48,7 +48,7 @@ final class InterruptedPromotionIT {
             cluster.proposeUntilCommitted(founders.getFirst(), Bytes.utf8("first"));
             cluster.start(newcomer);
             cluster.await(
-                    "it learns",
+                    "the newcomer is a learner",
                     () -> !cluster.ended(
                                     "the change",
                                     cluster.log(founders.getFirst())
@@ -58,11 +58,11 @@ final class InterruptedPromotionIT {
                     Stream.concat(founders.stream(), Stream.of(newcomer)).toList();
             cluster.proposeUntilCommitted(founders.getFirst(), Bytes.utf8("second"));
             cluster.await(
-                    "all have all",
+                    "all members have both commands",
                     () -> all.stream()
                             .allMatch(member -> cluster.state(member).commands().size() == 2));
             long term = cluster.log(founders.getFirst()).status().term();
-            // The leader last: another one would begin its term with an entry.
+            // The leader is stopped last, because a new leader would append an entry at the start of its term.
             Member leader = all.stream()
                     .filter(member -> cluster.log(member).status().role() == RaftRole.LEADER)
                     .findFirst()
@@ -77,7 +77,7 @@ final class InterruptedPromotionIT {
                 appendNextMembers(cluster.directory(member), term, founders, newcomer);
             }
 
-            // Of the four voters three are needed.
+            // Three of the four voters are needed for a majority.
             for (Member member : all.subList(1, 1 + TWO_DOWN_OF_FOUR)) {
                 cluster.start(member);
             }
@@ -114,7 +114,7 @@ final class InterruptedPromotionIT {
         }
     }
 
-    /// Behind the last record: the next one would have no size.
+    /// Returns the offset after the last record, where the size field of the next record is zero.
     private static int end(byte[] segment) throws IOException {
         int at = "RaftLog1".length();
         while (at < segment.length && segment[at] != 0) {

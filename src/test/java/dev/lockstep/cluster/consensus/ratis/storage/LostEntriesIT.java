@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A store without the last entries that it had confirmed.
+/// Tests a node that has lost the last log entries that it had acknowledged.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class LostEntriesIT {
     private static final TermIndex LOST = TermIndex.valueOf(30, 50);
@@ -36,7 +36,8 @@ final class LostEntriesIT {
     private Member behind;
     private RaftServer.Division division;
 
-    /// Only `older` can lead afterwards: the log of `behind` is shorter, and the third node is down.
+    /// After this setup, only `older` can become the leader, because the log of `behind` is shorter and the third
+    /// node is down.
     @BeforeEach
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);
@@ -60,17 +61,17 @@ final class LostEntriesIT {
     }
 
     @Test
-    void votesOnlyForALogThatHasThemOrWhatALaterLeaderWrote() {
+    void nodeVotesOnlyForCandidatesWithTheLostEntriesOrALaterTerm() {
         assertThatThrownBy(() -> lost.requireIn(TermIndex.valueOf(30, 49), division))
-                .hasMessageContaining("put back to an older state");
+                .hasMessageContaining("restored to an older state");
         assertThatCode(() -> lost.requireIn(LOST, division)).doesNotThrowAnyException();
         assertThatCode(() -> lost.requireIn(TermIndex.valueOf(31, 20), division))
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void goesOnWithoutThemWhenNobodyHasBroughtThemBack() throws IOException {
-        cluster.await("it would stand for election", () -> role() == RaftRole.CANDIDATE);
+    void nodeContinuesWithoutTheLostEntriesAfterATimeout() throws IOException {
+        cluster.await("the node is a candidate", () -> role() == RaftRole.CANDIDATE);
         cluster.start(behind);
         lost.settle(division);
         assertThat(role()).isEqualTo(RaftRole.CANDIDATE);

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// A node whose log was put back to what it was before: by the image of a virtual machine, or by a backup.
-@Execution(ExecutionMode.CONCURRENT) // servers wait more than they work
+/// Tests a node whose log was restored to an earlier state, as happens with a virtual machine image or a backup.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait, so they can run in parallel.
 @Timeout(120)
 final class OlderStoreIT {
     private static final int COMMANDS = 8;
-    /// Enough for several.
+    /// A time that is long enough for several elections.
     private static final Duration ELECTIONS = Duration.ofSeconds(3);
 
     @TempDir
@@ -38,7 +38,7 @@ final class OlderStoreIT {
     Path backup;
 
     @Test
-    void isFedAgainByTheSameLeader() throws IOException {
+    void restoredNodeReceivesLostEntriesFromTheSameLeader() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);
@@ -47,14 +47,14 @@ final class OlderStoreIT {
             Member leader = cluster.leader();
             Member older = others(cluster, leader).getFirst();
             cluster.await(
-                    "all is applied", () -> cluster.state(older).commands().size() == COMMANDS);
+                    "all commands are applied", () -> cluster.state(older).commands().size() == COMMANDS);
             long appliedIndex = cluster.state(older).appliedIndex();
             cluster.stop(older);
             copy(home.resolve(older.store().value()), backup);
             cluster.start(older);
             propose(cluster, "after ");
             cluster.await(
-                    "all is applied", () -> cluster.state(older).commands().size() == 2 * COMMANDS);
+                    "all commands are applied", () -> cluster.state(older).commands().size() == 2 * COMMANDS);
             cluster.stop(older);
             copy(backup, home.resolve(older.store().value()));
             long term = cluster.log(leader).status().term();
@@ -62,11 +62,11 @@ final class OlderStoreIT {
             cluster.startFrom(older, appliedIndex);
 
             cluster.await(
-                    "all is applied again",
+                    "all commands are applied again",
                     () -> cluster.state(older).commands().size() == 2 * COMMANDS);
             propose(cluster, "later ");
             cluster.await(
-                    "all is applied", () -> cluster.state(older).commands().size() == 3 * COMMANDS);
+                    "all commands are applied", () -> cluster.state(older).commands().size() == 3 * COMMANDS);
             assertThat(cluster.state(older).commands())
                     .isEqualTo(cluster.state(leader).commands());
             assertThat(cluster.log(leader).status().term()).isEqualTo(term);
@@ -74,9 +74,8 @@ final class OlderStoreIT {
         }
     }
 
-    /// A node whose disk was put back while there is no leader. Of the two others one is down and lacks entries; the
-    /// other
-    /// one knows what the node had confirmed.
+    /// A cluster without a leader, in which the disk of the node `older` was restored from a backup. The node
+    /// `behind` is down and lacks entries. The node `knowing` knows which entries `older` had acknowledged.
     private final class Leaderless implements AutoCloseable {
         private final RatisCluster cluster = new RatisCluster(home, 1000);
         private final List<Cable> cables = cluster.layCables();
@@ -103,7 +102,7 @@ final class OlderStoreIT {
             awaitKnown(cluster, knowing, older, cluster.state(older).appliedIndex());
             cluster.stop(older);
             copy(backup, home.resolve(older.store().value()));
-            cluster.await("nobody leads", () -> cluster.log(knowing).status().role() != RaftRole.LEADER);
+            cluster.await("there is no leader", () -> cluster.log(knowing).status().role() != RaftRole.LEADER);
         }
 
         private void startOlder() throws IOException {
@@ -126,11 +125,11 @@ final class OlderStoreIT {
         }
     }
 
-    /// As with two servers: the one that has all needs this vote.
+    /// As in a cluster of two servers, the node with the complete log needs the vote of the restored node.
     @Test
-    void votesForTheOneThatHasAll() throws IOException {
+    void restoredNodeVotesForTheMemberWithTheCompleteLog() throws IOException {
         try (Leaderless nodes = new Leaderless()) {
-            // It knows it from its disk now.
+            // After this restart, the node knows the acknowledged entries only from its disk.
             nodes.cluster.stop(nodes.knowing);
             nodes.cluster.start(nodes.knowing);
             nodes.startOlder();
@@ -140,9 +139,9 @@ final class OlderStoreIT {
         }
     }
 
-    /// The one that has all ends before it can lead.
+    /// The node with the complete log stops before it can become the leader.
     @Test
-    void leadsNobodyBeforeItHasAllAgain() throws IOException {
+    void restoredNodeDoesNotBecomeLeaderWhileEntriesAreMissing() throws IOException {
         try (Leaderless nodes = new Leaderless()) {
             RatisCluster cluster = nodes.cluster;
             Cable toOlder = nodes.cables.get(cluster.founders().indexOf(nodes.older));
@@ -151,7 +150,7 @@ final class OlderStoreIT {
             cluster.stop(nodes.knowing);
             toOlder.repair();
             cluster.start(nodes.behind);
-            Awaitility.await("nobody leads")
+            Awaitility.await("there is no leader")
                     .during(ELECTIONS)
                     .atMost(ELECTIONS.multipliedBy(2))
                     .until(() -> Stream.of(nodes.older, nodes.behind)
@@ -161,9 +160,9 @@ final class OlderStoreIT {
         }
     }
 
-    /// The next leader has never heard from it.
+    /// The new leader has never received an acknowledgement from the restored node.
     @Test
-    void formerLeaderIsRecognized() throws IOException {
+    void rollbackOfAFormerLeaderIsDetected() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);
@@ -175,7 +174,7 @@ final class OlderStoreIT {
             cluster.stop(older);
             copy(home.resolve(older.store().value()), backup);
             cluster.start(older);
-            cluster.await("it leads again", () -> {
+            cluster.await("the former leader is the leader again", () -> {
                 var _ = cluster.ended("the transfer", cluster.log(other).transferLeadership(older));
                 return cluster.log(older).status().role() == RaftRole.LEADER;
             });
@@ -201,13 +200,13 @@ final class OlderStoreIT {
 
     private static void propose(RatisCluster cluster, Member at, String command, Member until) {
         cluster.proposeUntilCommitted(at, Bytes.utf8(command));
-        cluster.await("it is applied", () -> cluster.state(until).commands().contains(command));
+        cluster.await("the command is applied", () -> cluster.state(until).commands().contains(command));
     }
 
-    /// Returns once the disk of one node says that the log of another one has reached the index.
+    /// Waits until node `at` has stored on its disk that the log of node `of` has reached `logIndex`.
     private static void awaitKnown(RatisCluster cluster, Member at, Member of, long logIndex) {
         cluster.await(
-                "it is known",
+                "the end of the log is stored on disk",
                 () -> LogEnds.read(cluster.directory(at))
                                 .of(RaftMembers.peerId(of))
                                 .getIndex()
@@ -221,7 +220,7 @@ final class OlderStoreIT {
         }
     }
 
-    /// In place of what is there.
+    /// Replaces the contents of the directory `to` with a copy of the contents of `from`.
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> old = Files.walk(to)) {
             old.sorted(java.util.Comparator.reverseOrder())

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is taken away at the end of the log, and what is not.
+/// Tests which kinds of damage at the end of the log are repaired, and which are left in place.
 final class OpenSegmentTest {
     private static final int FILE_BYTES = 8192;
     private static final int ENTRY_BYTES = 1500;
@@ -61,20 +61,20 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void wholeSegmentStaysAsItIs() throws IOException {
+    void intactSegmentIsLeftUnchanged() throws IOException {
         assertThat(afterRepair()).isEqualTo(segment(record, record));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 700, ENTRY_BYTES, ENTRY_BYTES + 2, ENTRY_BYTES + 3, ENTRY_BYTES + 5})
-    void beginningOfRecordIsTakenAway(int bytes) throws IOException {
+    void partiallyWrittenLastRecordIsRemoved(int bytes) throws IOException {
         Files.write(file, segment(record, record, Arrays.copyOf(record, bytes)));
         assertThat(afterRepair()).isEqualTo(segment(record, record));
     }
 
-    /// The end may reach the disk before the middle.
+    /// The end of a record may reach the disk before its middle.
     @Test
-    void recordWithSectorThatWasNeverWrittenIsTakenAway() throws IOException {
+    void lastRecordWithAnUnwrittenSectorIsRemoved() throws IOException {
         byte[] segment = segment(record, record);
         Arrays.fill(segment, 2048, 2560, (byte) 0);
         Files.write(file, segment);
@@ -82,7 +82,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void recordThatWasDamagedLaterIsLeftToBeRefused() throws IOException {
+    void recordCorruptedAfterWritingIsNotRemoved() throws IOException {
         byte[] segment = segment(record, record);
         segment[2100] ^= 1;
         Files.write(file, segment);
@@ -90,7 +90,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void damageBeforeOtherRecordsIsLeftToBeRefused() throws IOException {
+    void damagedRecordFollowedByOtherRecordsIsNotRemoved() throws IOException {
         byte[] segment = segment(record, record);
         Arrays.fill(segment, 512, 1024, (byte) 0);
         Files.write(file, segment);
@@ -98,7 +98,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void segmentThatEndsWithinRecordIsFilledUpWithZeros() throws IOException {
+    void recordTruncatedByEndOfFileIsOverwrittenWithZeros() throws IOException {
         byte[] cut = Arrays.copyOf(segment(record, record), 8 + record.length + 900);
         Files.write(file, cut);
         assertThat(afterRepair()).isEqualTo(Arrays.copyOf(segment(record), cut.length));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A long log is replayed without staying in memory.
+/// Tests that a long log does not stay in memory after it has been replayed.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class ReplayedSegmentsIT {
     private static final int ENTRIES = 300;
@@ -35,7 +35,7 @@ final class ReplayedSegmentsIT {
             Bytes command = Bytes.utf8("x".repeat(1000));
             Member one = cluster.founders().getFirst();
             cluster.proposeUntilCommitted(one, command);
-            // Some may fail on a busy machine.
+            // This loops on the applied index, because some proposals may fail on a busy machine.
             while (cluster.state(one).appliedIndex() < ENTRIES) {
                 List<CompletableFuture<Long>> proposals = Stream.generate(
                                 () -> cluster.log(one).propose(command))
@@ -43,7 +43,8 @@ final class ReplayedSegmentsIT {
                         .toList();
                 cluster.awaitEnded("the proposals", proposals);
             }
-            // One that comes back to its leader closes no segment: nothing else would drop those it reads.
+            // A follower that returns to the same leader closes no segment, so Ratis itself would not drop the
+            // segments that it reads.
             Member back = cluster.founders().stream()
                     .filter(member -> cluster.log(member).status().role() != ConsensusStatus.RaftRole.LEADER)
                     .findFirst()
@@ -52,11 +53,12 @@ final class ReplayedSegmentsIT {
             cluster.stop(back);
             long replayed = ReplayedSegments.lastIndex(cluster.directory(back).resolve("current"));
             cluster.startFrom(back, 0);
-            cluster.await("all is applied", () -> cluster.state(back).appliedIndex() >= ENTRIES);
+            cluster.await("all entries are applied", () -> cluster.state(back).appliedIndex() >= ENTRIES);
             RaftLog log = ((RatisConsensus) cluster.log(back)).division.getRaftLog();
             assertThat(segments(log, replayed)).hasSizeGreaterThan(50);
             cluster.proposeUntilCommitted(back, command);
-            // Segments of this run are not counted: Ratis drops them when it closes the next one.
+            // Segments that were written since the restart are not checked, because Ratis drops them when it
+            // closes the next segment.
             cluster.await("no replayed segment is in memory", () -> !isAnyCached(segments(log, replayed)));
         }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A follower that is slow to apply has its log on the disk, not in memory.
+/// Tests that a follower that applies entries slowly keeps them on disk and not in memory.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class UnappliedEntriesIT {
     private static final int ENTRIES = 100;
@@ -27,7 +27,7 @@ final class UnappliedEntriesIT {
     private Path directory;
 
     @Test
-    void whatIsNotAppliedYetIsNotKeptInMemory() throws Exception {
+    void unappliedEntriesAreNotKeptInMemory() throws Exception {
         try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
             for (Member member : cluster.founders()) {
                 cluster.start(member);
@@ -46,12 +46,12 @@ final class UnappliedEntriesIT {
                     cluster.proposeUntilCommitted(one, COMMAND);
                 }
                 cluster.await(
-                        "the slow one has all in its log",
+                        "the slow follower has all entries in its log",
                         () -> division.getRaftLog().getFlushIndex() >= ENTRIES);
                 // The entries of a request are dropped just after they are flushed.
-                cluster.await("few are in memory", () -> inMemory(division).size() < ENTRIES / 5);
+                cluster.await("few entries are in memory", () -> inMemory(division).size() < ENTRIES / 5);
             }
-            cluster.await("all is applied", () -> state.appliedIndex() >= ENTRIES);
+            cluster.await("all entries are applied", () -> state.appliedIndex() >= ENTRIES);
             assertThat(state.failures()).isEmpty();
         }
     }
